@@ -424,19 +424,18 @@ bool note_arrival(const Call& call) {
 }
 
 // An older wardomd would ignore the parameters in silence, but refuses the newer request.
-control::Answer ask_to_migrate(const Call& call, const json::object& plain,
+control::Answer ask_to_migrate(const Call& call, const api::MigrateRequest& plain,
                                const resource::Migration& how) {
   auto request = plain;
   resource::put_migration(how, request);
-  if (request != plain) {
-    request["do"] = "migration-request";
-    auto answer = ask(request, call.left());
+  if (mapping::write(request) != mapping::write(plain)) {
+    auto answer = ask(api::request_of<api::RequestMigration>(request), call.left());
     if (answer.error_id != ErrorId::unknown_request) return answer;
     std::fputs("ignored: all migration parameters, --tls too: wardomd is of an older release; "
                "restart it\n",
                stderr);
   }
-  return ask(plain, call.left());
+  return ask(api::request_of<api::MigrateGuest>(plain), call.left());
 }
 
 // On the source. wardomd refuses, before it touches the guest, what cannot succeed, and calls the
@@ -463,11 +462,10 @@ int migrate_to(const Call& call, const Named& named) {
         return success;
     } else {
       const auto time = call.left() - reserve;
-      json::object request{{"do", "guest-migrate"},
-                           {"guest", named.guest},
-                           {"to", *target},
-                           {"to_node", true},
-                           {"patience_ms", std::min(time, kLongestMigrationWait).count()}};
+      const api::MigrateRequest request{.guest = named.guest,
+                                        .to = target,
+                                        .to_node = true,
+                                        .patience_ms = std::min(time, kLongestMigrationWait)};
       const auto answer = ask_to_migrate(call, request, how);
       if (answer.heard == Heard::answer && answer.exit_code == 0) return success;
       why = answer.error;

@@ -3,17 +3,16 @@
 #include <unistd.h>
 
 #include <chrono>
-#include <cstdint>
 #include <memory>
 #include <string_view>
 #include <utility>
+#include <variant>
 
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/guest_batch.hpp"
 #include "agents/wardomctl/migration_follower.hpp"
 #include "agents/wardomctl/migration_text.hpp"
 #include "agents/wardomctl/print_dry_run.hpp"
-#include "agents/wardomctl/result_fields.hpp"
 #include "libha/config/values.hpp"
 #include "libha/core/base/result.hpp"
 #include "libha/core/model/migration.hpp"
@@ -25,11 +24,7 @@ namespace json = boost::json;
 
 // Each silent host may take three seconds, and so may each further page of a long list.
 constexpr std::chrono::seconds kRecordsAnswerTimeout{20};
-// An older wardomd refuses this name. By "guest-migrate" it would ignore new options, and migrate
-// for a dry run.
-constexpr const char* kNewMigrationCommand = "migration-request";
 constexpr std::chrono::minutes kDryRunTimeout{2};
-constexpr std::uint64_t kMostBandwidthMib = std::uint64_t{1024} * 1024;
 
 struct MigrateOptions {
   GuestChoice guests;
@@ -44,76 +39,82 @@ struct MigrateOptions {
 };
 
 // Only what an older wardomd would silently leave undone.
-Result<json::object> migration_fields(const CLI::App& command, const MigrateOptions& options) {
-  json::object fields;
-  if (options.mode != "auto") fields["mode"] = options.mode;
+Result<api::MigrateRequest> migration_fields(const CLI::App& command,
+                                             const MigrateOptions& options) {
+  api::MigrateRequest fields{.copy_storage = options.copy_storage,
+                             .dry_run = options.dry_run,
+                             .detach = options.detach,
+                             .in_window = options.in_window};
+  if (options.mode != "auto")
+    fields.mode =
+        options.mode == "pre-copy" ? api::MigrateMode::pre_copy : api::MigrateMode::post_copy;
   if (command.count("--max-pause") > 0) {
     const auto pause = parse_duration(options.max_pause);
     if (!pause || *pause < core::kLeastMaxPause || *pause > core::kMostMaxPause)
       return failure("--max-pause " + options.max_pause + ": give 10ms to 60s, such as 300ms");
-    fields["max_pause_ms"] = whole_ms(*pause);
+    fields.max_pause_ms.emplace(whole_ms(*pause));
   }
   if (command.count("--bandwidth") > 0) {
     auto rate = std::string_view(options.bandwidth);
     if (rate.ends_with("/s")) rate.remove_suffix(2);
     const auto mib = parse_mebibytes(rate);
-    if (!mib || *mib == 0 || *mib > kMostBandwidthMib)
+    if (!mib || *mib == 0 || *mib > api::kMostMigrationBandwidthMib)
       return failure("--bandwidth " + options.bandwidth +
                      ": give 1MiB to 1TiB a second, such as 200MiB; leave it out for no limit");
-    fields["bandwidth_mib"] = *mib;
+    fields.bandwidth_mib = *mib;
   }
-  for (const auto& [key, set] :
-       {std::pair{"copy_storage", options.copy_storage}, std::pair{"dry_run", options.dry_run},
-        std::pair{"detach", options.detach}, std::pair{"in_window", options.in_window}})
-    if (set) fields[key] = true;
   return fields;
 }
 
-Result<json::object> migration_request(const CLI::App& command, const MigrateOptions& options) {
-  auto fields = migration_fields(command, options);
-  if (!fields) return fields;
-  auto request = std::move(fields).value();
-  const char* name = request.empty() ? "guest-migrate" : kNewMigrationCommand;
-  request["do"] = name;
-  request["by"] = who();
-  request["patience_ms"] = kLongestMigrationWait.count();
+Result<void> set_migration_times(const CLI::App& command, const MigrateOptions& options,
+                                 api::MigrateRequest& request) {
+  request.patience_ms = kLongestMigrationWait;
   if (command.count("--timeout") == 0) {
-    request["timeout_ms"] = "auto";
-    return request;
+    request.timeout_ms = api::MigrateTimeout::auto_;
+    return success();
   }
   const auto timeout = parse_up_to_a_day(options.timeout);
   if (!timeout)
     return failure("--timeout " + options.timeout +
                    ": give a time of at most a day, such as 90s, 10m or 2h");
-  request[*timeout > kLongestMigrationWait ? "timeout_ms" : "patience_ms"] = whole_ms(*timeout);
-  return request;
+  if (const api::Milliseconds time{whole_ms(*timeout)}; time > kLongestMigrationWait)
+    request.timeout_ms = time;
+  else
+    request.patience_ms = time;
+  return success();
 }
 
 int migrate_guests(const std::string& socket, const CLI::App& command, MigrateOptions& options) {
-  auto request = migration_request(command, options);
-  if (!request) return fail(kUsage, "guest migrate " + request.error().message);
+  auto fields = migration_fields(command, options);
+  if (!fields) return fail(kUsage, "guest migrate " + fields.error().message);
+  auto& request = fields.value();
+  const bool plain = mapping::write_object(request).empty();
+  if (const auto timed = set_migration_times(command, options, request); !timed)
+    return fail(kUsage, "guest migrate " + timed.error().message);
   auto& names = options.guests.names;
   if (names.empty())
     return fail(kUsage, options.guests.all
                             ? "guest migrate --all: name the host where they are to run"
                             : "guest migrate: name a guest, or several or --all and then the host");
-  std::string to;
   if (options.guests.all || names.size() > 1) {
-    to = std::move(names.back());
+    request.to = std::move(names.back());
     names.pop_back();
-    request.value()["to"] = to;
-  } else {
-    request.value()["do"] = kNewMigrationCommand;
   }
-  GuestAction action{std::move(request).value(),
-                     [to](const std::string& guest, const json::value& result, const Paint& paint) {
-                       return find(result, {"possible"}) != nullptr
-                                  ? print_dry_run(result, paint)
-                                  : print_migrated(guest, to, result);
-                     }};
-  action.all = AllGuests::running;
-  action.exit_code = [](const json::value& result) {
-    return static_cast<int>(whole(result, "exit").value_or(kDone));
+  const auto print = [&](const std::string& guest, const json::value& result, const Paint& paint) {
+    const auto reply = api::reply_in<api::MigrateGuest>(result);
+    if (!reply) return reply.error().message + "\n";
+    const auto* plan = std::get_if<api::MigrationDryRun>(&reply.value());
+    return plan != nullptr ? print_dry_run(*plan, paint)
+                           : print_migrated(guest, request.to.value_or(""), reply.value());
+  };
+  GuestAction action{plain && request.to ? api::request_of<api::MigrateGuest>(request, who())
+                                         : api::request_of<api::RequestMigration>(request, who()),
+                     print, AllGuests::running};
+  action.exit_code = [](const json::value& result) -> int {
+    const auto reply = api::reply_in<api::MigrateGuest>(result);
+    if (!reply) return kFailed;
+    const auto* plan = std::get_if<api::MigrationDryRun>(&reply.value());
+    return plan != nullptr ? plan->exit : kDone;
   };
   action.send = [&](const json::object& one) {
     return options.dry_run ? ask(socket, one, kDryRunTimeout + kMigrationAnswerMargin)
@@ -128,10 +129,11 @@ struct MigrationChoice {
   bool as_json{false};
 };
 
+template <class Output>
 CLI::App* add_about_one(CLI::App& migration, MigrationChoice& choice, const char* name,
                         const char* help) {
   auto* command = migration.add_subcommand(name, help);
-  add_json_flag(*command, choice.as_json);
+  add_json_flag<Output>(*command, choice.as_json);
   command
       ->add_option("ID|GUEST", choice.about,
                    "A migration's id, or a guest for its present or last migration")
@@ -143,24 +145,30 @@ CLI::App* add_about_one(CLI::App& migration, MigrationChoice& choice, const char
 
 // The figures are for a person at a terminal: scripts get them from --json.
 std::string print_migrated(const std::string& guest, const std::string& to,
-                           const json::value& result) {
-  const auto warning = field_text(result, "warning");
+                           const api::MigrateReply& result) {
+  const auto warning = std::visit([](const auto& one) { return printable(one.warning); }, result);
   const auto rest = warning.empty() ? "" : "warning: " + warning + "\n";
-  if (field_text(result, "done") == "false") {
-    const auto id = field_text(result, "id");
-    return "guest " + guest + ": migration " + id + " is " + field_text(result, "state") +
-           "; see `wardomctl migration show " + id + "`\n" + rest;
+  auto host = to;
+  std::string how;
+  if (const auto* outcome = std::get_if<api::MigrationOutcome>(&result)) {
+    const auto& record = outcome->migration.record;
+    if (const auto id = printable(record.id); record.state != history::MigrationState::done)
+      return "guest " + guest + ": migration " + id + " is " + mapping::word_of(record.state) +
+             "; see `wardomctl migration show " + id + "`\n" + rest;
+    host = printable(record.to);
+    if (::isatty(STDOUT_FILENO) == 1) how = migration_summary(record);
+  } else if (const auto* unrecorded = std::get_if<api::UnrecordedMigration>(&result)) {
+    if (unrecorded->needless) host = printable(unrecorded->needless->to);
+    how = printable(unrecorded->how);
   }
-  const auto how = field_text(result, "how");
-  const auto summary = ::isatty(STDOUT_FILENO) == 1 ? migration_summary(result) : "";
-  return "guest " + guest + " runs on " + field_text(result, "to", to.c_str()) +
-         (how.empty() ? "" : ": " + how) + (summary.empty() ? "" : ": " + summary) + "\n" + rest;
+  return "guest " + guest + " runs on " + host + (how.empty() ? "" : ": " + how) + "\n" + rest;
 }
 
 void add_guest_migrate(CLI::App& guest, const std::string& socket, int& exit_code) {
   const auto options = std::make_shared<MigrateOptions>();
   auto* command = guest.add_subcommand("migrate", "Migrate running guests to another host");
-  add_guest_choice(*command, options->guests, "Every running guest that Wardom manages")
+  add_guest_choice<api::MigrationDryRun, api::MigrationOutcome, api::UnrecordedMigration>(
+      *command, options->guests, "Every running guest that Wardom manages")
       ->description("Guests, by name or UUID, and last the HOST; one guest alone: the best host");
   command
       ->add_option("--mode", options->mode,
@@ -188,35 +196,33 @@ void add_guest_migrate(CLI::App& guest, const std::string& socket, int& exit_cod
 void add_migration_commands(CLI::App& migration, const std::string& socket, int& exit_code) {
   const auto choice = std::make_shared<MigrationChoice>();
   auto* list = migration.add_subcommand("list", "The domain's migrations: under way, and recent");
-  add_json_flag(*list, choice->as_json);
+  add_json_flag<api::MigrationList>(*list, choice->as_json);
   list->add_option("GUEST", choice->about, "Only this guest's");
   list->add_option("--last", choice->last, "So many of those that have ended")
       ->check(CLI::Range(0, 1000))
       ->capture_default_str();
   list->callback([choice, &socket, &exit_code] {
-    exit_code = show(socket, choice->as_json,
-                     {{"do", "migration-list"}, {"about", choice->about}, {"last", choice->last}},
-                     print_migrations, kRecordsAnswerTimeout);
+    exit_code = show(
+        call<api::ListMigrations>(socket, {choice->about, choice->last}, kRecordsAnswerTimeout),
+        choice->as_json, print_migrations);
   });
 
-  add_about_one(migration, *choice, "show", "One migration's progress or record")
+  add_about_one<api::MigrationDetails>(migration, *choice, "show",
+                                       "One migration's progress or record")
       ->callback([choice, &socket, &exit_code] {
-        exit_code =
-            show(socket, choice->as_json, {{"do", "migration-show"}, {"about", choice->about}},
-                 print_migration, kRecordsAnswerTimeout);
+        exit_code = show(call<api::ShowMigration>(socket, {choice->about}, kRecordsAnswerTimeout),
+                         choice->as_json, print_migration);
       });
 
-  add_about_one(migration, *choice, "cancel",
-                "Cancel a migration, unless its guest has switched hosts")
+  add_about_one<api::MigrationOutcome>(migration, *choice, "cancel",
+                                       "Cancel a migration, unless its guest has switched hosts")
       ->callback([choice, &socket, &exit_code] {
-        exit_code = show(
-            socket, choice->as_json,
-            {{"do", "migration-cancel"}, {"about", choice->about}, {"by", who()}},
-            [](const json::value& result, const Paint&) {
-              return "migration " + field_text(result, "id") + ": " + field_text(result, "how") +
-                     "\n";
-            },
-            kCancelAnswerTimeout);
+        exit_code =
+            show(call<api::CancelMigration>(socket, {choice->about}, kCancelAnswerTimeout, who()),
+                 choice->as_json, [](const api::MigrationOutcome& result, const Paint&) {
+                   return "migration " + printable(result.migration.record.id) + ": " +
+                          printable(result.how) + "\n";
+                 });
       });
 }
 

@@ -2,8 +2,9 @@
 #pragma once
 
 #include <CLI/CLI.hpp>
-#include <boost/json/value.hpp>
 #include <string>
+
+#include "libha/api/migrations.hpp"
 
 namespace wardom::ctl {
 
@@ -13,6 +14,6 @@ void add_migration_commands(CLI::App& migration, const std::string& socket, int&
 
 // What has become of a guest's migration. `to`: where the result names no host.
 std::string print_migrated(const std::string& guest, const std::string& to,
-                           const boost::json::value& result);
+                           const api::MigrateReply& result);
 
 }  // namespace wardom::ctl

@@ -17,7 +17,7 @@
 
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/migration_text.hpp"
-#include "agents/wardomctl/result_fields.hpp"
+#include "libha/api/balance.hpp"
 #include "libha/core/base/migration_id.hpp"
 
 namespace wardom::ctl {
@@ -35,6 +35,12 @@ constexpr std::chrono::seconds kProgressLineInterval{5};
 constexpr std::chrono::milliseconds kCancelAgainPause{300};
 
 std::atomic<int> ctrl_c_count{0};
+
+// Only wardomd's first answer about a migration has it.
+struct FirstAdmission {
+  std::optional<api::Warning> admission{};
+};
+BOOST_DESCRIBE_STRUCT(FirstAdmission, (), (admission))
 
 // A request whose answer can be abandoned.
 class PendingAnswer {
@@ -62,8 +68,8 @@ class ProgressDisplay {
   ~ProgressDisplay() { clear(); }
 
   [[nodiscard]] bool on_terminal() const { return terminal_; }
-  void show(const json::value& migration) {
-    if (!terminal_) return say(field_text(migration, "guest") + ": " + progress_text(migration));
+  void show(const api::Migration& migration) {
+    if (!terminal_) return say(printable(migration.record.name) + ": " + progress_text(migration));
     winsize size{};
     const bool known = ::ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0;
     std::cerr << "\r" + progress_line(migration, known ? size.ws_col : 80) + "\033[K";
@@ -89,17 +95,16 @@ class ProgressDisplay {
 
 class MigrationFollower {
  public:
-  // `at_interrupt`: a request to be sent at the first Ctrl-C.
-  MigrationFollower(const std::string& socket, const json::object& request,
-                    json::object at_interrupt = {})
+  // `line` is sent at once, and `at_interrupt` at the first Ctrl-C.
+  MigrationFollower(const std::string& socket, const api::MigrateRequest& request,
+                    const json::object& line, json::object at_interrupt = {})
       : socket_(socket),
         at_interrupt_(std::move(at_interrupt)),
-        id_(field_text(request, "id")),
-        about_{{"about", id_}, {"owner_of", request.at("guest")}, {"by", who()}},
-        detaches_(request.contains("detach")) {
-    end_.ask(socket_, request,
-             std::chrono::milliseconds{whole(request, "patience_ms").value_or(0)} +
-                 kMigrationAnswerMargin);
+        id_(*request.id),
+        about_{.about = id_, .owner_of = request.guest},
+        detaches_(request.detach) {
+    end_.ask(socket_, line,
+             request.patience_ms.value_or(kLongestMigrationWait) + kMigrationAnswerMargin);
   }
 
   control::Answer run() {
@@ -116,26 +121,20 @@ class MigrationFollower {
   }
 
  private:
-  [[nodiscard]] json::object request_to(const char* command) const {
-    auto request = about_;
-    request["do"] = command;
-    return request;
-  }
-
   bool asks_again(const control::Answer& answer) {
-    if (answer.exit_code != kDone || field_text(answer.result, "done") != "false" ||
-        field_text(answer.result, "id") != id_ || (detaches_ && ctrl_c_count == 0))
-      return false;
-    if (const auto* warning = answer.result.get_object().if_contains("admission"))
-      admission_ = *warning;
-    end_.ask(socket_, control::wait_request(answer.result),
+    const auto outcome = mapping::read<api::MigrationOutcome>(answer.result);
+    if (answer.exit_code != kDone || !outcome || (detaches_ && ctrl_c_count == 0)) return false;
+    const auto& record = outcome.value().migration.record;
+    if (record.state == history::MigrationState::done || record.id != id_) return false;
+    if (outcome.value().admission) first_.admission = outcome.value().admission;
+    end_.ask(socket_, control::wait_request(id_, record.from),
              kLongestMigrationWait + kMigrationAnswerMargin);
     return true;
   }
 
   control::Answer concluded(control::Answer answer) {
-    if (!admission_.is_null() && answer.result.is_object())
-      answer.result.get_object()["admission"] = admission_;
+    if (first_.admission && answer.result.is_object())
+      answer.result = mapping::overlaid(answer.result.get_object(), first_);
     if (answer.heard == control::Heard::silence || answer.host_silent)
       answer.error += "; `wardomctl migration show " + id_ + "` tells what became of the migration";
     if (answer.exit_code == kDone && ctrl_c_count > 0)
@@ -156,22 +155,24 @@ class MigrationFollower {
     if (cancellation_.take()) cancel_at_ = FollowClock::now() + kCancelAgainPause;
     if (cancellation_.open() || (cancel_at_ && FollowClock::now() < *cancel_at_)) return;
     cancel_at_ = FollowClock::now();
-    cancellation_.ask(socket_, request_to("migration-cancel"), kCancelAnswerTimeout);
+    cancellation_.ask(socket_, api::request_of<api::CancelMigration>(about_, who()),
+                      kCancelAnswerTimeout);
   }
 
   void show_progress() {
     if (const auto answer = progress_.take(); answer && answer->exit_code == kDone)
-      display_.show(answer->result);
+      if (const auto shown = mapping::read<api::Migration>(answer->result))
+        display_.show(shown.value());
     if (progress_.open() || FollowClock::now() < progress_at_) return;
     progress_at_ =
         FollowClock::now() + (display_.on_terminal() ? kBarInterval : kProgressLineInterval);
-    progress_.ask(socket_, request_to("migration-show"), kAskPatience);
+    progress_.ask(socket_, api::request_of<api::ShowMigration>(about_, who()), kAskPatience);
   }
 
   const std::string& socket_;
   json::object at_interrupt_;
   const std::string id_;
-  const json::object about_;
+  const api::MigrationQuery about_;
   const bool detaches_;
   ProgressDisplay display_;
   PendingAnswer end_;
@@ -180,7 +181,7 @@ class MigrationFollower {
   FollowClock::time_point progress_at_{
       FollowClock::now() + (display_.on_terminal() ? kBarInterval : kFirstProgressLine)};
   std::optional<FollowClock::time_point> cancel_at_;
-  json::value admission_;  // the warning of the first answer
+  FirstAdmission first_;
 };
 
 }  // namespace
@@ -199,17 +200,16 @@ control::Answer follow_migration(const std::string& socket, json::object request
     answer.error = "not migrated, because of the Ctrl-C";
     return answer;
   }
-  request["id"] = draw_migration_id(std::random_device{});
-  return MigrationFollower(socket, request).run();
+  auto asked = mapping::read<api::MigrateRequest>(request).value();
+  asked.id = draw_migration_id(std::random_device{});
+  return MigrationFollower(socket, asked, mapping::overlaid(std::move(request), asked)).run();
 }
 
 control::Answer follow_move(const std::string& socket, const std::string& guest,
                             const std::string& id) {
-  const json::object request{{"do", "balance-wait"},
-                             {"id", id},
-                             {"guest", guest},
-                             {"patience_ms", kLongestMigrationWait.count()}};
-  return MigrationFollower(socket, request, {{"do", "balance-stop"}, {"id", id}, {"by", who()}})
+  return MigrationFollower(socket, {.guest = guest, .id = id},
+                           api::request_of<api::WaitForMove>({id, kLongestMigrationWait}),
+                           api::request_of<api::StopBalance>({id}, who()))
       .run();
 }
 

@@ -20,8 +20,8 @@ inline constexpr std::chrono::seconds kCancelAnswerTimeout{55};
 // From now on a Ctrl-C cancels the migration that is followed, and does not end the program.
 void count_interrupts();
 
-// Sends `request` with an id of its own, and returns wardomd's last answer. After a Ctrl-C no
-// further migration is begun, and a second one ends the wait.
+// Sends `request`, an api::MigrateRequest, with an id of its own, and returns wardomd's last
+// answer. After a Ctrl-C no further migration is begun, and a second one ends the wait.
 control::Answer follow_migration(const std::string& socket, boost::json::object request);
 // The same for a move of the plan that wardomd carries out, after count_interrupts(). A Ctrl-C also
 // stops that plan.

@@ -2,20 +2,16 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/json.hpp>
 #include <cstdint>
 #include <cstdio>
 #include <optional>
 #include <vector>
 
-#include "agents/wardomctl/command.hpp"
-#include "agents/wardomctl/result_fields.hpp"
+#include "libha/base/text/join.hpp"
 #include "libha/core/base/utf8.hpp"
 
 namespace wardom::ctl {
 namespace {
-
-namespace json = boost::json;
 
 constexpr std::size_t kNarrowestBar = 8;
 constexpr std::size_t kWidestBar = 30;
@@ -31,76 +27,77 @@ std::string mebibytes_text(std::int64_t bytes) {
 }
 
 // Of memory and disks, the share that the target has as it is now. It falls at each new pass.
-std::optional<std::size_t> percent_there(const json::value& migration) {
-  const auto* progress = find(migration, {"progress"});
-  const auto total = progress == nullptr ? 0 : whole(*progress, "total_bytes").value_or(0);
-  if (total <= 0) return std::nullopt;
-  const auto left =
-      std::clamp<std::int64_t>(whole(*progress, "remaining_bytes").value_or(total), 0, total);
+std::optional<std::size_t> percent_there(const api::Migration& migration) {
+  if (!migration.progress || migration.progress->total_bytes == 0) return std::nullopt;
+  const auto total = migration.progress->total_bytes;
+  const auto left = std::min(migration.progress->remaining_bytes, total);
   return static_cast<std::size_t>(100 * static_cast<double>(total - left) /
                                   static_cast<double>(total));
 }
 
 // The most important first.
-std::vector<std::string> progress_parts(const json::value& migration) {
-  const auto state = field_text(migration, "state");
+std::vector<std::string> progress_parts(const api::Migration& migration) {
+  const auto& record = migration.record;
   const auto percent = percent_there(migration);
   if (!percent) {
-    const auto why = field_text(migration, "why");
-    return {(state == "running" ? "starting" : state) + (why.empty() ? "" : ": " + why)};
+    const bool starts = record.state == history::MigrationState::running;
+    return {(starts ? "starting" : mapping::word_of(record.state)) +
+            (record.why.empty() ? "" : ": " + printable(record.why))};
   }
-  const auto& progress = migration.at("progress");
+  const auto& progress = *migration.progress;
+  const auto& attempts = record.attempts;
   std::vector<std::string> parts{std::to_string(*percent) + "%"};
-  if (field_text(progress, "stalled") == "true") parts.emplace_back("stalled");
-  parts.push_back(mebibytes_text(whole(progress, "bytes_per_second").value_or(0)) + "/s");
-  parts.push_back(field_text(migration, "mode") == "post-copy"
+  if (progress.stalled) parts.emplace_back("stalled");
+  parts.push_back(mebibytes_text(static_cast<std::int64_t>(progress.bytes_per_second)) + "/s");
+  parts.push_back(!attempts.empty() && attempts.back().method == core::MigrationMethod::post_copy
                       ? "post-copy"
-                      : "pass " + field_text(progress, "pass", "1"));
-  if (const auto left = whole(progress, "left_ms"))
+                      : "pass " + std::to_string(progress.pass));
+  if (const auto left = progress.left_ms)
     parts.push_back(
         (*left < 100'000 ? std::to_string((*left + 999) / 1000) + " s" : span_text(*left)) +
         " left");
-  if (const auto throttle = whole(progress, "throttle_percent").value_or(0); throttle > 0)
-    parts.push_back("throttled " + std::to_string(throttle) + "%");
-  if (const auto attempts = field_list(migration, "attempts").size(); attempts > 1)
-    parts.push_back("attempt " + std::to_string(attempts));
-  if (const auto action = field_text(progress, "action"); !action.empty()) parts.push_back(action);
+  if (progress.throttle_percent > 0)
+    parts.push_back("throttled " + std::to_string(progress.throttle_percent) + "%");
+  if (attempts.size() > 1) parts.push_back("attempt " + std::to_string(attempts.size()));
+  if (!progress.action.empty()) parts.push_back(printable(progress.action));
   return parts;
 }
 
-// A character beyond ASCII takes no more columns than it has bytes.
-std::string second_text(const json::value& of, const char* key) {
-  const auto ms = whole(of, key);
-  const auto text = ms ? clock_text(*ms, true) : "-";
+std::string second_text(std::optional<WallTime> time) {
+  const auto text = time ? clock_text(time->ms, true) : "-";
   return text.substr(0, text.find('.'));
 }
 
+std::string recorded_span(std::optional<std::int64_t> ms) { return ms ? span_text(*ms) : "-"; }
+
 }  // namespace
 
-TextCell migration_state_cell(const std::string& state) {
-  if (state == "done") return {state, Colour::good};
-  if (state == "cancelled") return {state, Colour::faint};
-  if (state == "failed" || state == "unverified" || state == "interrupted")
-    return {state, Colour::bad};
-  return {state, Colour::warning};
+TextCell migration_state_cell(history::MigrationState state) {
+  using State = history::MigrationState;
+  const auto& word = mapping::word_of(state);
+  if (state == State::done) return {word, Colour::good};
+  if (state == State::cancelled) return {word, Colour::faint};
+  if (state == State::failed || state == State::unverified || state == State::interrupted)
+    return {word, Colour::bad};
+  return {word, Colour::warning};
 }
 
-std::string silent_hosts_text(const json::value& result, const Paint& paint) {
+std::string silent_hosts_text(const std::vector<api::SilentHost>& silent, const Paint& paint) {
   std::string lines;
-  for (const auto& one : field_list(result, "silent"))
-    lines += paint(Colour::warning, "no answer from " + field_text(one, "host")) + ": " +
-             field_text(one, "why") + "\n";
+  for (const auto& one : silent)
+    lines += paint(Colour::warning, "no answer from " + printable(one.host)) + ": " +
+             printable(one.why) + "\n";
   return lines;
 }
 
-std::string progress_text(const json::value& migration) {
+std::string progress_text(const api::Migration& migration) {
   return joined(progress_parts(migration));
 }
 
-std::string progress_line(const json::value& migration, std::size_t columns) {
+std::string progress_line(const api::Migration& migration, std::size_t columns) {
   const auto room = columns > 0 ? columns - 1 : 0;  // in the last column some terminals wrap
-  const auto to = field_text(migration, "to");
-  const auto head = field_text(migration, "guest") + (to.empty() ? "" : " -> " + to) + " ";
+  const auto to = printable(migration.record.to);
+  const auto head = printable(migration.record.name) + (to.empty() ? "" : " -> " + to) + " ";
   auto parts = progress_parts(migration);
   while (parts.size() > 1 && head.size() + joined(parts).size() > room) parts.pop_back();
   const auto tail = joined(parts);
@@ -113,21 +110,25 @@ std::string progress_line(const json::value& migration, std::size_t columns) {
   return head + "[" + std::string(full, '#') + std::string(width - full, '.') + "] " + tail;
 }
 
-std::string migration_summary(const json::value& migration) {
+std::string migration_summary(const history::MigrationRecord& migration) {
+  const auto& figures = migration.figures;
   std::vector<std::string> parts;
-  const auto mode = field_text(migration, "mode");
-  if (!mode.empty()) parts.push_back(mode + " in " + span(migration, "total_ms"));
-  if (whole(migration, "pause_ms")) parts.push_back("paused for " + span(migration, "pause_ms"));
-  const auto passes = whole(migration, "passes").value_or(0);
-  if (const auto bytes = whole(migration, "bytes"))
+  if (!migration.attempts.empty())
+    parts.push_back(mapping::word_of(migration.attempts.back().method) + " in " +
+                    recorded_span(figures.total_ms));
+  if (figures.pause_ms) parts.push_back("paused for " + recorded_span(figures.pause_ms));
+  const auto passes = figures.passes.value_or(0);
+  if (const auto bytes = figures.bytes)
     parts.push_back(mebibytes_text(*bytes) +
                     (passes > 1 ? " in " + std::to_string(passes) + " passes" : ""));
-  if (const auto encrypted = field_text(migration, "encrypted"); !encrypted.empty())
-    parts.emplace_back(encrypted == "true" ? "encrypted" : "not encrypted");
+  if (figures.encrypted) parts.emplace_back(*figures.encrypted ? "encrypted" : "not encrypted");
   return joined(parts);
 }
 
-std::string print_migration(const json::value& migration, const Paint& paint) {
+std::string print_migration(const api::MigrationDetails& details, const Paint& paint) {
+  const auto& migration = details.migration;
+  const auto& record = migration.record;
+  const auto& figures = record.figures;
   std::string out;
   const auto line = [&](const std::string& title, const std::string& value) {
     constexpr std::size_t kTitleWidth = 11;
@@ -135,50 +136,55 @@ std::string print_migration(const json::value& migration, const Paint& paint) {
     out +=
         paint(Colour::strong, title) + std::string(kTitleWidth - title.size(), ' ') + value + "\n";
   };
-  const auto state = migration_state_cell(field_text(migration, "state"));
-  line("migration", field_text(migration, "id"));
-  line("guest", field_text(migration, "guest") + " (" + field_text(migration, "uuid") + ")");
-  line("from", field_text(migration, "from"));
-  line("to", field_text(migration, "to"));
+  const auto state = migration_state_cell(record.state);
+  line("migration", printable(record.id));
+  line("guest", printable(record.name) + " (" + to_uuid(record.guest) + ")");
+  line("from", printable(record.from));
+  line("to", printable(record.to));
   line("state", paint(state.colour, state.text));
-  line("why", field_text(migration, "why"));
+  line("why", printable(record.why));
   if (percent_there(migration)) line("progress", progress_text(migration));
-  line("cause", field_text(migration, "cause"));
-  line("reason", field_text(migration, "reason"));
-  line("by", field_text(migration, "by"));
-  line("asked", second_text(migration, "asked_at_ms"));
-  line("ended", second_text(migration, "ended_at_ms"));
-  line("waited", span(migration, "waited_ms"));
-  line("total", span(migration, "total_ms"));
-  if (whole(migration, "pause_ms"))
-    line("pause", span(migration, "pause_ms") + " (+/- " + span(migration, "pause_error_ms") + ")");
-  line("downtime", span(migration, "downtime_ms"));
-  if (const auto bytes = whole(migration, "bytes")) line("sent", mebibytes_text(*bytes));
-  for (const auto* key : {"passes", "encrypted", "verified"}) line(key, text(migration, {key}));
-  for (const auto& attempt : field_list(migration, "attempts")) {
-    const auto why = field_text(attempt, "why");
-    line("attempt", second_text(attempt, "began_at_ms") + " to " + field_text(attempt, "to") +
-                        " by " + field_text(attempt, "mode") + (why.empty() ? "" : ": " + why));
+  line("cause", printable(migration.cause));
+  line("reason", printable(record.reason));
+  line("by", printable(record.by));
+  line("asked", second_text(record.asked_at));
+  line("ended", second_text(record.ended_at));
+  line("waited", recorded_span(figures.waited_ms));
+  line("total", recorded_span(figures.total_ms));
+  if (figures.pause_ms)
+    line("pause",
+         recorded_span(figures.pause_ms) + " (+/- " + recorded_span(figures.pause_error_ms) + ")");
+  line("downtime", recorded_span(figures.downtime_ms));
+  if (const auto bytes = figures.bytes) line("sent", mebibytes_text(*bytes));
+  if (figures.passes) line("passes", std::to_string(*figures.passes));
+  if (figures.encrypted) line("encrypted", *figures.encrypted ? "yes" : "no");
+  if (figures.verified) line("verified", *figures.verified ? "yes" : "no");
+  for (const auto& attempt : record.attempts) {
+    const auto why = printable(attempt.why);
+    line("attempt", second_text(attempt.began_at) + " to " + printable(attempt.to) + " by " +
+                        mapping::word_of(attempt.method) + (why.empty() ? "" : ": " + why));
   }
-  return out + silent_hosts_text(migration, paint);
+  return out + silent_hosts_text(details.silent, paint);
 }
 
-std::string print_migrations(const json::value& list, const Paint& paint) {
+std::string print_migrations(const api::MigrationList& list, const Paint& paint) {
   TextTable table(
       {"ID", "ASKED", "GUEST", "FROM", "TO", "CAUSE", "STATE", "TIME", "PAUSE", "NOTE"});
-  for (const auto& one : field_list(list, "migrations"))
-    table.add({{field_text(one, "id")},
-               {second_text(one, "asked_at_ms")},
-               {field_text(one, "guest")},
-               {field_text(one, "from")},
-               {field_text(one, "to", "-")},
-               {field_text(one, "cause")},
-               migration_state_cell(field_text(one, "state")),
-               {span(one, "total_ms"), Colour::none, true},
-               {span(one, "pause_ms"), Colour::none, true},
-               {percent_there(one) ? progress_text(one) : field_text(one, "why", "-")}});
+  for (const auto& one : list.migrations)
+    table.add({{printable(one.record.id)},
+               {second_text(one.record.asked_at)},
+               {printable(one.record.name)},
+               {printable(one.record.from)},
+               {one.record.to.empty() ? "-" : printable(one.record.to)},
+               {printable(one.cause)},
+               migration_state_cell(one.record.state),
+               {recorded_span(one.record.figures.total_ms), Colour::none, true},
+               {recorded_span(one.record.figures.pause_ms), Colour::none, true},
+               {percent_there(one)       ? progress_text(one)
+                : one.record.why.empty() ? "-"
+                                         : printable(one.record.why)}});
   return (table.empty() ? "no migration is on record\n" : table.print(paint)) +
-         silent_hosts_text(list, paint);
+         silent_hosts_text(list.silent, paint);
 }
 
 }  // namespace wardom::ctl

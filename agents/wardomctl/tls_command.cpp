@@ -11,9 +11,19 @@
 #include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/json_text.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/features/migration/tls/setup_run.hpp"
 #include "libha/features/migration/tls/validity.hpp"
+
+namespace wardom::tls {
+
+BOOST_DESCRIBE_STRUCT(HostSetUp, (), (name, directory, backup))
+static void json_keys(mapping::Keys<HostSetUp>& keys) {
+  keys.null_if_default(&HostSetUp::backup)
+      .derive_before(&HostSetUp::backup, "expires_ms",
+                     [](const HostSetUp& host) { return host.not_after * 1000; });
+}
+
+}  // namespace wardom::tls
 
 namespace wardom::ctl {
 namespace {
@@ -33,33 +43,43 @@ struct TlsOptions {
   bool as_json{false};
 };
 
+struct TlsEnabled {
+  bool required{true};
+  std::vector<tls::HostSetUp> hosts{};
+  std::vector<std::string> skipped{};
+};
+BOOST_DESCRIBE_STRUCT(TlsEnabled, (), (required, hosts, skipped))
+struct TlsDisabled {
+  bool required{false};
+};
+BOOST_DESCRIBE_STRUCT(TlsDisabled, (), (required))
+struct TlsNotDue {
+  bool due{false};
+};
+BOOST_DESCRIBE_STRUCT(TlsNotDue, (), (due))
+
 tls::SetupLink link_through(const std::string& socket) {
-  return {[socket](const std::string& host,
-                   boost::json::object request) -> Result<boost::json::object> {
-            request["do"] = "migration-tls-forward";
-            request["host"] = host;
-            request["by"] = who();
-            request["audited"] = true;
-            auto answer = ask(socket, request, kTlsAskTimeout);
-            if (answer.exit_code != kDone) return failure(printable(answer.error));
-            if (!answer.result.is_object()) return failure("its reply makes no sense");
-            return std::move(answer.result.get_object());
-          },
-          [](const std::string& line) { std::cerr << line << "\n"; }};
+  return {
+      [socket](const std::string& host, api::TlsStepRequest request) -> Result<api::TlsStepReply> {
+        request.host = host;
+        request.audited = true;
+        const auto answer = call<api::ForwardTlsStep>(socket, request, kTlsAskTimeout, who());
+        if (!answer.reply) return failure(printable(answer.error));
+        return *answer.reply;
+      },
+      [](const std::string& line) { std::cerr << line << "\n"; }};
 }
 
 // Until the hosts have reported their new certificates, a migration could be refused for the old.
 void await_tls_reports(const std::string& socket, const std::vector<tls::HostSetUp>& hosts) {
   const auto until = std::chrono::steady_clock::now() + kTlsReportTimeout;
   while (std::chrono::steady_clock::now() < until) {
-    const auto status = ask(socket, {{"do", "status"}}, kAskPatience);
-    boost::system::error_code error;
-    const auto* shown = status.result.find_pointer("/migration_tls", error);
-    if (shown == nullptr) return;
+    const auto status = call<api::GetStatus>(socket, {}, kAskPatience).reply;
+    if (!status || !status->migration_tls) return;
     const auto is_reported = [&](const tls::HostSetUp& host) {
-      return std::ranges::any_of(field_list(*shown, "hosts"), [&](const auto& one) {
-        return field_text(one, "name") == host.name && field_text(one, "fault").empty() &&
-               field_text(one, "expires_ms") == std::to_string(host.not_after * 1000);
+      return std::ranges::any_of(status->migration_tls->hosts, [&](const auto& one) {
+        return one.name == host.name && one.fault.value_or("").empty() &&
+               one.expires_ms == host.not_after * 1000;
       });
     };
     if (std::ranges::all_of(hosts, is_reported)) return;
@@ -68,25 +88,14 @@ void await_tls_reports(const std::string& socket, const std::vector<tls::HostSet
 }
 
 int print_set_up(const std::vector<tls::HostSetUp>& hosts, const TlsOptions& options) {
-  boost::json::array list;
-  std::string backups;
-  for (const auto& host : hosts) {
-    list.push_back(boost::json::object{
-        {"name", host.name},
-        {"directory", host.directory},
-        {"expires_ms", host.not_after * 1000},
-        {"backup", host.backup.empty() ? boost::json::value() : boost::json::value(host.backup)}});
-    if (!host.backup.empty())
-      backups += host.name + ": the earlier files are in " + printable(host.backup) + "\n";
-  }
   if (options.as_json) {
-    std::cout << json_text(boost::json::object{{"required", true},
-                                               {"hosts", list},
-                                               {"skipped", boost::json::value_from(options.skip)}})
-              << "\n";
+    print_json(mapping::write(TlsEnabled{.hosts = hosts, .skipped = options.skip}));
     return kDone;
   }
-  std::cout << backups << "migrations are encrypted; the certificates expire at "
+  for (const auto& host : hosts)
+    if (!host.backup.empty())
+      std::cout << host.name << ": the earlier files are in " << printable(host.backup) << "\n";
+  std::cout << "migrations are encrypted; the certificates expire at "
             << tls::time_text(hosts.front().not_after) << ", and this command renews them\n";
   if (!options.skip.empty())
     std::cout << "no guest can migrate to or from " << joined(options.skip)
@@ -98,14 +107,14 @@ int disable_tls(const tls::SetupLink& link, const std::vector<tls::HostNames>& h
                 bool as_json) {
   if (const auto ended = tls::disable(link, hosts); !ended)
     return fail(kFailed, ended.error().message);
-  std::cout << (as_json ? json_text(boost::json::object{{"required", false}})
+  std::cout << (as_json ? json_text(mapping::write(TlsDisabled{}))
                         : "encryption is off: guests' memory travels in clear when they migrate")
             << "\n";
   return kDone;
 }
 
 int tls_setup(const std::string& socket, const TlsOptions& options) {
-  const auto domain = ask(socket, {{"do", "migration-tls-hosts"}}, kAskPatience);
+  const auto domain = call<api::ListTlsHosts>(socket, {}, kAskPatience);
   if (domain.exit_code != kDone) return fail(domain.exit_code, domain.error);
   tls::SetupWishes wishes{{},
                           std::time(nullptr),
@@ -114,12 +123,12 @@ int tls_setup(const std::string& socket, const TlsOptions& options) {
                           !options.skip.empty()};
   auto unknown = options.skip;
   std::string unreachable;
-  for (const auto& host : field_list(domain.result, "hosts")) {
-    const auto name = field_text(host, "name");
+  for (const auto& host : domain.reply->hosts) {
+    const auto name = printable(host.name);
     if (std::erase(unknown, name) > 0) continue;
-    if (const auto why = field_text(host, "unreachable"); !why.empty())
+    if (const auto why = printable(host.unreachable); !why.empty())
       unreachable.append(name).append(": ").append(why).append("\n");
-    wishes.hosts.push_back({name, {field_text(host, "mgmt"), field_text(host, "storage")}});
+    wishes.hosts.push_back({name, {printable(host.mgmt), printable(host.storage)}});
   }
   if (!unknown.empty())
     return fail(kUsage, "--skip: this domain has no host " + printable(joined(unknown)) +
@@ -140,39 +149,32 @@ int tls_setup(const std::string& socket, const TlsOptions& options) {
 
 // For wardom-renew.timer, which runs on every host: the decider renews certificates that tls-setup
 // has made once a third of their lifetime is left, or 45 days. false: nothing is due.
-bool plan_renewal(const boost::json::value& status, TlsOptions& options) {
-  using json_lookup::value_at;
+bool plan_renewal(const api::Status& status, TlsOptions& options) {
   using std::chrono::days;
   using std::chrono::milliseconds;
   constexpr days kRenewWithin{45};
   constexpr days kWithoutMissingHostsWithin{7};
-  if (value_at(status, "/migration_tls/by_setup") != true ||
-      value_at(status, "/decider") != value_at(status, "/self"))
+  if (!status.migration_tls || !status.migration_tls->by_setup || status.decider != status.self)
     return false;
-  const auto time_at = [](const boost::json::value& of, const char* pointer) {
-    const auto* ms = value_at(of, pointer).if_int64();
-    return milliseconds{ms == nullptr ? 0 : *ms};
-  };
   auto left = milliseconds::max();
   auto lifetime = milliseconds::zero();
-  for (const auto& host : json_lookup::list_at(status, "/migration_tls/hosts")) {
-    if (value_at(host, "/expires_ms").is_null()) continue;
-    left = std::min(left, time_at(host, "/expires_ms") - time_at(status, "/now_ms"));
-    lifetime = std::max(lifetime, time_at(host, "/expires_ms") - time_at(host, "/issued_ms"));
+  for (const auto& host : status.migration_tls->hosts) {
+    if (!host.expires_ms) continue;
+    left = std::min(left, milliseconds{*host.expires_ms - status.now_ms.ms});
+    lifetime = std::max(lifetime, milliseconds{*host.expires_ms - host.issued_ms.value_or(0)});
   }
   if (lifetime > lifetime.zero())
     options.days = std::clamp(static_cast<int>((lifetime - tls::kBackdating) / days{1}), 1,
                               kMaxCertificateDays);
-  for (const auto& host : field_list(status, "hosts"))
-    if (const auto state = field_text(host, "state");
-        left < kWithoutMissingHostsWithin && state != "alive" && state != "maintenance")
-      options.skip.push_back(field_text(host, "name"));
+  for (const auto& host : status.hosts)
+    if (left < kWithoutMissingHostsWithin && !api::is_alive_or_in_maintenance(host.state))
+      options.skip.push_back(printable(host.name));
   // As of a host that has missed a renewal.
-  const auto unusable = [](const boost::json::value& problem) {
-    return field_text(problem, "id") == "certificates-unusable";
+  const auto unusable = [](const api::Problem& problem) {
+    return problem.id == "certificates-unusable";
   };
   return left <= std::min<milliseconds>(kRenewWithin, milliseconds{days{options.days}} / 3) ||
-         std::ranges::any_of(field_list(status, "problems"), unusable);
+         std::ranges::any_of(status.problems, unusable);
 }
 
 }  // namespace
@@ -182,7 +184,7 @@ void add_tls_command(CLI::App& migration, const std::string& socket, int& exit_c
   auto* setup = migration.add_subcommand(
       "tls-setup",
       "Make or renew every host's certificate, and encrypt all migrations from then on");
-  add_json_flag(*setup, options->as_json);
+  add_json_flag<TlsEnabled, TlsDisabled, TlsNotDue>(*setup, options->as_json);
   auto* days = setup->add_option("--days", options->days, "How long the certificates are valid")
                    ->check(CLI::Range(1, kMaxCertificateDays))
                    ->capture_default_str();
@@ -200,11 +202,13 @@ void add_tls_command(CLI::App& migration, const std::string& socket, int& exit_c
       ->excludes("--disable");
   setup->callback([options, setup, &socket, &exit_code] {
     if (options->if_due) {
-      const auto status = ask(socket, {{"do", "status"}}, kAskPatience);
+      const auto status = call<api::GetStatus>(socket, {}, kAskPatience);
       if (status.exit_code != kDone) exit_code = fail(status.exit_code, status.error);
       if (status.exit_code != kDone) return;
-      if (!plan_renewal(status.result, *options)) {
-        std::cout << (options->as_json ? R"({"due":false})" : "no renewal is due here") << "\n";
+      if (!plan_renewal(*status.reply, *options)) {
+        std::cout << (options->as_json ? json_text(mapping::write(TlsNotDue{}))
+                                       : "no renewal is due here")
+                  << "\n";
         return;
       }
     }

@@ -1,5 +1,4 @@
 // A resource's migration parameters, one a line: wardomd takes whatever the agent makes of them.
-#include <boost/json.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -19,7 +18,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const char* name : kMigrationParameters)
     if (std::string line; std::getline(lines, line) && !line.empty()) given[name] = line;
   const auto migration = read_migration(given, "n2.example.org");
-  boost::json::object request;
+  wardom::api::MigrateRequest request;
   put_migration(migration, request);
   const auto overrides = read_overrides(request);
   WARDOM_CHECK(overrides && overrides.value() == migration.overrides);

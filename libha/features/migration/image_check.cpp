@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/guests/disk_copy/volumes.hpp"
 #include "libha/features/migration/preflight/exchange.hpp"
@@ -19,18 +18,14 @@ namespace {
 namespace json = boost::json;
 
 // nullopt: the request is malformed.
-std::optional<std::vector<DiskImage>> images_in(const json::object& request) {
-  const auto* list = request.if_contains("images");
-  if (list == nullptr || !list->is_array() || list->get_array().size() > kMaxCopiedDisks)
-    return std::nullopt;
+std::optional<std::vector<DiskImage>> images_in(const api::ImagesRequest& request) {
+  if (request.images.size() > kMaxCopiedDisks) return std::nullopt;
   std::vector<DiskImage> images;
-  for (const auto& one : list->get_array()) {
-    const auto* space = one.is_object() ? one.get_object().if_contains("space") : nullptr;
-    if (space == nullptr || !space->is_int64() || space->get_int64() < 0) return std::nullopt;
+  for (const auto& [path, space] : request.images) {
+    if (space < 0 || !path.starts_with('/') || path.size() > kMaxDiskPathBytes) return std::nullopt;
     auto& image = images.emplace_back();
-    image.path = text_of(one.get_object(), "path");
-    image.space = static_cast<std::uint64_t>(space->get_int64());
-    if (!image.path.starts_with('/') || image.path.size() > kMaxDiskPathBytes) return std::nullopt;
+    image.path = path;
+    image.space = static_cast<std::uint64_t>(space);
   }
   return images;
 }
@@ -38,39 +33,35 @@ std::optional<std::vector<DiskImage>> images_in(const json::object& request) {
 }  // namespace
 
 json::object images_check_request(GuestId guest, const std::vector<DiskImage>& images) {
-  json::array list;
+  api::ImagesRequest request{guest};
   for (const auto& image : images)
-    list.push_back(json::object{{"path", image.path}, {"space", image.space}});
-  return {{"do", "images-check"}, {"guest", to_uuid(guest)}, {"images", std::move(list)}};
+    request.images.push_back({image.path, static_cast<std::int64_t>(image.space)});
+  return api::request_of<api::CheckImages>(request);
 }
 
 json::object images_confirm_request(GuestId guest) {
-  auto request = images_check_request(guest, {});
-  request["confirm"] = true;
-  return request;
+  return api::request_of<api::CheckImages>({.guest = guest, .confirm = true});
 }
 
 bool images_confirmed(const json::value& reply) {
-  const auto* result = reply.is_object() ? reply.get_object().if_contains("result") : nullptr;
-  if (result == nullptr || !result->is_object()) return false;
-  const auto* confirmed = result->get_object().if_contains("confirmed");
-  return confirmed != nullptr && *confirmed == true;
+  const auto read = api::reply_of_line<api::CheckImages>(reply);
+  return read && read.value().confirmed.value_or(false);
 }
 
-void check_images(DiskCopies& copies, const core::Member& member, const json::object& request,
-                  const control::Answer& answer) {
-  const auto guest = parse_bits(text_of(request, "guest"));
-  const auto images = images_in(request);
-  if (!guest || !images)
-    return answer(control::reply_error(
-        kUsage, "images-check: give a guest's UUID, and at most 32 images with path and space"));
-  if (request.contains("confirm"))
-    return copies.confirm(GuestId{*guest}, [answer](const Result<bool>& same) {
-      answer(control::reply_with(json::object{{"confirmed", same.has_value() && same.value()}}));
+void check_images(DiskCopies& copies, const core::Member& member,
+                  const Call<api::CheckImages>& call) {
+  const auto images = images_in(call.request);
+  if (!images)
+    return call.fail(
+        kUsage, "images-check: give a guest's UUID, and at most 32 images with path and space");
+  const auto later = call.later();
+  if (call.request.confirm)
+    return copies.confirm(call.request.guest, [later](const Result<bool>& same) {
+      later.reply({.confirmed = same.has_value() && same.value()});
     });
-  copies.check(member, GuestId{*guest}, *images, [answer](const Result<std::string>& checked) {
-    answer(checked ? control::reply_with(json::object{{"host_uuid", checked.value()}})
-                   : control::reply_error(kRefused, checked.error().message));
+  copies.check(member, call.request.guest, *images, [later](const Result<std::string>& checked) {
+    if (!checked) return later.fail(kRefused, checked.error().message);
+    later.reply({.host_uuid = checked.value()});
   });
 }
 

@@ -7,10 +7,11 @@
 #include <string>
 #include <vector>
 
-#include "libha/control/control_server.hpp"
+#include "libha/api/migrations.hpp"
 #include "libha/core/member/member.hpp"
 #include "libha/core/model/records.hpp"
 #include "libha/features/guests/disk_copy/disk_copies.hpp"
+#include "libha/features/request_parts.hpp"
 
 namespace wardom::daemon {
 
@@ -20,7 +21,7 @@ boost::json::object images_check_request(GuestId guest, const std::vector<DiskIm
 boost::json::object images_confirm_request(GuestId guest);
 bool images_confirmed(const boost::json::value& reply);
 void check_images(DiskCopies& copies, const core::Member& member,
-                  const boost::json::object& request, const control::Answer& answer);
+                  const Call<api::CheckImages>& call);
 
 // libvirt copies over whatever it finds at `uri`. Why that may not be the host which has answered
 // with `host_uuid`; empty: it is. `by_address`: `uri` names the address at which that host is

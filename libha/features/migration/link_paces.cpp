@@ -21,27 +21,33 @@ constexpr std::uint64_t kStreamMib = 1000;
 constexpr Duration kAssumedOverhead = std::chrono::milliseconds{700};
 constexpr std::int64_t kLongestOverheadMs = 3'600'000;
 
-const char* key_of_link(Link link) { return link == Link::mgmt ? "mgmt" : "storage"; }
-
-std::int64_t stored_number(const json::value& file, Link link, const char* key) {
-  json::error_code ignored;
-  const auto* value = file.find_pointer(std::string("/") + key_of_link(link) + "/" + key, ignored);
-  return value != nullptr && value->is_int64() ? value->get_int64() : -1;
+struct StoredPace {
+  std::uint64_t bytes_per_second{0};
+  std::optional<std::chrono::milliseconds> overhead_ms{};
+};
+BOOST_DESCRIBE_STRUCT(StoredPace, (), (bytes_per_second, overhead_ms))
+void json_keys(mapping::Keys<StoredPace>& keys) {
+  keys.may_lack().tolerate_wrong_values().limit({0, kLongestOverheadMs}, &StoredPace::overhead_ms);
 }
+
+struct StoredPaces {
+  StoredPace mgmt{};
+  StoredPace storage{};
+
+  StoredPace& of(Link link) { return link == Link::mgmt ? mgmt : storage; }
+};
+BOOST_DESCRIBE_STRUCT(StoredPaces, (), (mgmt, storage))
+void json_keys(mapping::Keys<StoredPaces>& keys) { keys.omit_default().tolerate_wrong_values(); }
 
 }  // namespace
 
 LinkPaces::LinkPaces(std::string file) : file_(std::move(file)) {
-  json::error_code ignored;
-  const auto stored = json::parse(proc::read_file(file_).value_or(""), ignored);
+  auto stored = mapping::parse<StoredPaces>(proc::read_file(file_).value_or(""));
+  if (!stored) return;
   for (const auto link : {Link::mgmt, Link::storage}) {
-    core::LinkMemory memory;
-    if (const auto rate = stored_number(stored, link, "bytes_per_second"); rate > 0)
-      memory.bytes_per_second = static_cast<std::uint64_t>(rate);
-    if (const auto ms = stored_number(stored, link, "overhead_ms");
-        ms >= 0 && ms <= kLongestOverheadMs)
-      memory.overhead = std::chrono::milliseconds{ms};
-    history_.restore(link, memory);
+    const auto& pace = stored.value().of(link);
+    history_.restore(link,
+                     {.bytes_per_second = pace.bytes_per_second, .overhead = pace.overhead_ms});
   }
 }
 
@@ -70,12 +76,12 @@ std::function<void()> LinkPaces::on_progress(const core::MigrationProgress& prog
 }
 
 std::function<void()> LinkPaces::saving() const {
-  json::object links;
+  StoredPaces links;
   for (const auto link : {Link::mgmt, Link::storage})
     if (const auto memory = history_.of(link); memory.overhead)
-      links[key_of_link(link)] = {{"bytes_per_second", memory.bytes_per_second},
-                                  {"overhead_ms", whole_ms(*memory.overhead)}};
-  return [file = file_, text = json::serialize(links) + "\n"] {
+      links.of(link) = {memory.bytes_per_second,
+                        std::chrono::milliseconds{whole_ms(*memory.overhead)}};
+  return [file = file_, text = json::serialize(mapping::write(links)) + "\n"] {
     static std::mutex one_writer;
     const std::lock_guard lock(one_writer);
     // Without the file, only the first estimate after a restart is rougher.

@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/migration/budget.hpp"
 #include "libha/core/model/local_disks.hpp"
@@ -240,14 +239,12 @@ void MigrationCheck::ask_for_images(const Running& check) {
   const auto& plan = check->plan;
   if (!plan.possible() || plan.spec.copy_images.empty()) return measure(check);
   const auto answered = [this, check](const boost::json::value& reply) {
-    if (reply.at("ok") == true) {
-      const auto* result = reply.at("result").if_object();
-      return verify_way(check, result == nullptr ? "" : text_of(*result, "host_uuid"));
-    }
+    const auto images = api::reply_of_line<api::CheckImages>(reply);
+    if (images) return verify_way(check, images.value().host_uuid.value_or(""));
     auto& own = check->plan;
     const auto name = own.targets.front().name;
-    const preflight::Finding finding{
-        "target-images", name + " cannot take its disks: " + text_of(reply.get_object(), "error")};
+    const preflight::Finding finding{"target-images",
+                                     name + " cannot take its disks: " + images.error().message};
     own.targets.erase(own.targets.begin());
     own.why_target = "the best host that can take its disks";
     if (check->ask.to != kNoHost) {

@@ -5,7 +5,6 @@
 #include <random>
 #include <utility>
 
-#include "libha/base/json/fields.hpp"
 #include "libha/core/base/migration_id.hpp"
 #include "libha/core/migration/planner.hpp"
 #include "libha/features/guests/admission.hpp"
@@ -25,10 +24,10 @@ constexpr Duration kCallOffTime = std::chrono::seconds{10};
 
 // nullptr: the request names none.
 Result<const HostConfig*> named_target(const Sight& sight, const MigrationRequest& request) {
-  if (request.to.empty()) return nullptr;
-  if (request.by_pacemaker && sight.nodes != nullptr) return sight.nodes->host_of(request.to);
-  if (const auto* host = member_called(sight, request.to)) return host;
-  return failure(text_of(no_host(request.to).get_object(), "error"));
+  if (!request.to) return nullptr;
+  if (request.to_node && sight.nodes != nullptr) return sight.nodes->host_of(*request.to);
+  if (const auto* host = member_called(sight, *request.to)) return host;
+  return failure(unknown_host(*request.to).message);
 }
 
 std::optional<json::value> refusal_unless_alive(const Sight& sight, const std::string& guest,
@@ -67,7 +66,13 @@ std::optional<json::value> early_reply(const Sight& sight, const core::GuestView
 
 core::MigrationCause cause_of(const MigrationRequest& request) {
   if (request.balance) return core::MigrationCause::balance;
-  return request.by_pacemaker ? core::MigrationCause::pacemaker : core::MigrationCause::command;
+  return request.to_node ? core::MigrationCause::pacemaker : core::MigrationCause::command;
+}
+
+core::MigrationMode mode_asked_in(const MigrationRequest& request) {
+  if (request.mode == api::MigrateMode::pre_copy) return core::MigrationMode::pre_copy;
+  if (request.mode == api::MigrateMode::post_copy) return core::MigrationMode::post_copy;
+  return core::MigrationMode::automatic;
 }
 
 // What the core is asked, by the dry run as by the command.
@@ -84,11 +89,6 @@ std::string wait_or_cancel(const history::MigrationRecord& record) {
   return "wait for that, or end it with `wardomctl migration cancel " + record.id + "`";
 }
 
-json::value with_result(json::value error, json::object result) {
-  error.as_object()["result"] = std::move(result);
-  return error;
-}
-
 }  // namespace
 
 std::string cannot_cancel(const history::MigrationRecord& record) {
@@ -103,8 +103,9 @@ std::string cannot_cancel(const history::MigrationRecord& record) {
 
 // ---- requests -----------------------------------------------------------------------------------
 
-void MigrationDesk::migrate(const json::object& request, const control::Answer& answer) {
-  auto read = read_migration_request(request);
+void MigrationDesk::migrate(const Call<api::MigrateGuest>& call) {
+  const auto& answer = call.answer;
+  auto read = read_migration_request(call.request);
   if (!read) return answer(reply_error(kUsage, "guest migrate: " + read.error().message));
   auto& asked = read.value();
   const auto sight = core_.sight();
@@ -120,13 +121,13 @@ void MigrationDesk::migrate(const json::object& request, const control::Answer& 
     return answer(
         reply_error(kFailed, view->entry.name + " has come to " + sight.self.name +
                                  " since the plan was made; see `wardomctl balance plan`"));
-  MigrationAsk ask{view->entry.guest, target.value() == nullptr ? kNoHost : target.value()->id,
-                   asked.mode,        asked.copy_storage,
-                   asked.max_pause,   asked.bandwidth_mib,
-                   asked.dry_run,     cause_of(asked)};
-  ask.overrides = asked.overrides;
+  MigrationAsk ask{view->entry.guest,    target.value() == nullptr ? kNoHost : target.value()->id,
+                   mode_asked_in(asked), asked.copy_storage,
+                   asked.max_pause_ms,   asked.bandwidth_mib,
+                   asked.dry_run,        cause_of(asked)};
+  ask.overrides = asked.checked_overrides;
   if (asked.dry_run)
-    return plan_(ask, [this, answer, asked, guest = ask.guest](MigrationPlan plan) {
+    return plan_(ask, [this, later = call.later(), asked, guest = ask.guest](MigrationPlan plan) {
       if (const auto* other = tracker_.requested_for(guest))
         plan.refuse({"migrating", "it is being migrated already", wait_or_cancel(*other)});
       if (plan.possible()) {
@@ -136,29 +137,27 @@ void MigrationDesk::migrate(const json::object& request, const control::Answer& 
         if (const auto why = own.why_refused(order, now.loop.now()); !why.empty())
           plan.refuse({"refused", Names(now.config, own).in_text(why)});
       }
-      auto shown = to_json(plan);
-      shown["exit"] = plan.exit_code;
-      answer(reply_with(std::move(shown)));
+      later.reply(dry_run_of(plan));
     });
   const auto& name = view->entry.name;
   if (const auto* other = tracker_.requested_for(view->entry.guest))
     return answer(
         reply_error(kFailed, name + " is being migrated already; " + wait_or_cancel(*other)));
-  if (tracker_.find(asked.id) != nullptr)
-    return answer(reply_error(kUsage, "guest migrate: another migration has the id " + asked.id));
+  if (asked.id && tracker_.find(*asked.id) != nullptr)
+    return answer(reply_error(kUsage, "guest migrate: another migration has the id " + *asked.id));
   if (waiters_.size() >= kMaxPending) return answer(too_many());
-  const auto by = asked.by_pacemaker ? "Pacemaker on " + sight.self.name : asker(sight, request);
-  const bool asks_again = !asked.id.empty();
+  const auto by = asked.to_node ? "Pacemaker on " + sight.self.name : asker(sight, call.line);
+  const bool asks_again = asked.id.has_value();
   if (!asks_again) asked.id = draw_migration_id(std::random_device{});
-  tracker_.open(asked.id, view->entry, ask.cause, by,
+  tracker_.open(*asked.id, view->entry, ask.cause, by,
                 target.value() == nullptr ? "" : target.value()->name);
   // Pacemaker takes a failure for a guest that is still here, so it does not wait for the probe.
-  const auto until = asked.detach         ? Waiter::Until::queued
-                     : asked.by_pacemaker ? Waiter::Until::switched
-                                          : Waiter::Until::ended;
+  const auto until = asked.detach    ? Waiter::Until::queued
+                     : asked.to_node ? Waiter::Until::switched
+                                     : Waiter::Until::ended;
   const auto now = sight.loop.now().at;
-  waiters_.push_back({asked.id, until, now + asked.wait + kCallOffTime, asks_again, answer});
-  if (target.value() != nullptr) checking_[asked.id] = target.value();
+  waiters_.push_back({*asked.id, until, now + asked.wait + kCallOffTime, asks_again, answer});
+  if (target.value() != nullptr) checking_[*asked.id] = target.value();
   plan_(ask, [this, asked, now](const MigrationPlan& plan) { begin(asked, plan, now); });
 }
 
@@ -173,15 +172,16 @@ Duration MigrationDesk::timeout_of(const MigrationRequest& request,
 
 void MigrationDesk::begin(const MigrationRequest& request, const MigrationPlan& plan,
                           Instant asked) {
-  checking_.erase(request.id);
-  const auto* record = tracker_.find(request.id);
+  const auto& id = *request.id;
+  checking_.erase(id);
+  const auto* record = tracker_.find(id);
   if (record == nullptr || record->state != MigrationState::checking) return;  // ended meanwhile
   auto timeout = timeout_of(request, plan);
   if (request.timeout) timeout -= core_.sight().loop.now().at - asked;
   if (!plan.possible() || timeout <= Duration::zero()) {
-    tracker_.on_reply(request.id, false, "");
+    tracker_.on_reply(id, false, "");
     return answer_waiters(
-        request.id, false,
+        id, false,
         plan.possible()
             ? reply_error(kFailed, plan.name + " stays on " + plan.from +
                                        ": the check took all of the time; give a longer timeout")
@@ -191,35 +191,35 @@ void MigrationDesk::begin(const MigrationRequest& request, const MigrationPlan& 
   order.request = core_.ticket();
   order.spec.by = record->by;
   for (auto& waiter : waiters_) {
-    if (waiter.id != request.id) continue;
+    if (waiter.id != id) continue;
     waiter.remarks = remark_text(plan);
     for (const auto& remark : plan.findings.remarks)
       if (remark.id == kToleranceFinding)
         waiter.answer = with_admission(waiter.answer, {remark.id, remark.why, remark.fix});
   }
-  submitted_[order.request] = {request.id};
+  submitted_[order.request] = {id};
   core_.tell(std::move(order));
 }
 
-void MigrationDesk::wait(const json::object& request, const control::Answer& answer) {
-  const auto time = time_of(request, "patience_ms", kMostGuestCommand, kUsualGuestCommand);
-  if (!time) return answer(bad_times());
-  if (waiters_.size() >= kMaxPending) return answer(too_many());
-  waiters_.push_back({text_of(request, "id"), Waiter::Until::ended,
-                      core_.sight().loop.now().at + *time, true, answer});
+void MigrationDesk::wait(const Call<api::WaitForMigrationHere>& call) {
+  const Duration time = call.request.patience_ms.value_or(kUsualGuestCommand);
+  if (waiters_.size() >= kMaxPending) return call.answer(too_many());
+  waiters_.push_back({call.request.id, Waiter::Until::ended, core_.sight().loop.now().at + time,
+                      true, call.answer});
   tick();
 }
 
-void MigrationDesk::cancel(const json::object& request, const control::Answer& answer) {
+void MigrationDesk::cancel(const Call<api::CancelMigrationHere>& call) {
   const auto sight = core_.sight();
-  const auto id = text_of(request, "id");
+  const auto& answer = call.answer;
+  const auto& id = call.request.id;
   const auto* record = tracker_.find(id);
   if (record == nullptr || record->from != sight.self.name)
     return answer(reply_error(kFailed, sight.self.name + " has no migration " + id));
   if (record->state >= MigrationState::verifying)
     return answer(reply_error(kFailed, cannot_cancel(*record)));
   if (waiters_.size() >= 2 * kMaxPending) return answer(too_many());
-  const auto by = asker(sight, request);
+  const auto by = asker(sight, call.line);
   tracker_.cancelled_by(id, by);
   waiters_.push_back(
       {id, Waiter::Until::cancelled, sight.loop.now().at + kCancelTimeout, false, answer});
@@ -248,9 +248,9 @@ void MigrationDesk::on_reply(const core::Reply& reply) {
   }
   tracker_.on_reply(id, reply.ok, text);
   if (tracker_.find(id) == nullptr)
-    return answer_waiters(
-        id, false,
-        reply.ok ? reply_with(json::object{{"done", true}}) : reply_error(reply.exit_code, text));
+    return answer_waiters(id, false,
+                          reply.ok ? reply_with(mapping::write(api::UnrecordedMigration{}))
+                                   : reply_error(reply.exit_code, text));
   for (auto& waiter : waiters_)
     if (waiter.id == id && !reply.ok) waiter.exit_code = reply.exit_code;
 }
@@ -302,26 +302,27 @@ std::optional<json::value> MigrationDesk::reply_for(const Waiter& waiter, Instan
                        (waiter.until == Until::queued && state != MigrationState::checking) ||
                        (waiter.until != Until::ended && switched);
   if (!reached && now < waiter.deadline) return std::nullopt;
-  auto shown = tracker_.shown(*record);
+  api::MigrationOutcome shown{tracker_.shown(*record)};
+  const auto failed = [&](int exit_code, std::string why) {
+    return api::error_reply(
+        {.exit = exit_code, .error = std::move(why), .result = mapping::write(shown)});
+  };
   if (!reached && !waiter.asks_again)
-    return with_result(
-        reply_error(kFailed, "migration " + record->id + " of " + record->name + " is still " +
-                                 to_text(state) + (switched ? " on " + record->to : "") +
-                                 "; see `wardomctl migration show " + record->id + "`"),
-        std::move(shown));
+    return failed(kFailed, "migration " + record->id + " of " + record->name + " is still " +
+                               to_text(state) + (switched ? " on " + record->to : "") +
+                               "; see `wardomctl migration show " + record->id + "`");
   if (waiter.until == Until::cancelled) {
-    if (switched) return with_result(reply_error(kFailed, cannot_cancel(*record)), shown);
-    shown["how"] = failure_text(*record);
-    return reply_with(std::move(shown));
+    if (switched) return failed(kFailed, cannot_cancel(*record));
+    shown.how = failure_text(*record);
+    return reply_with(mapping::write(shown));
   }
-  auto warning = waiter.remarks;
+  shown.warning = waiter.remarks;
   if (state == MigrationState::done && !record->why.empty())
-    warning += (warning.empty() ? "" : ". ") + record->why;
-  if (!warning.empty()) shown["warning"] = warning;
+    shown.warning += (shown.warning.empty() ? "" : ". ") + record->why;
   if (state == MigrationState::done || !has_ended(state) ||
       (waiter.until == Until::switched && switched))
-    return reply_with(std::move(shown));
-  return with_result(reply_error(waiter.exit_code, failure_text(*record)), std::move(shown));
+    return reply_with(mapping::write(shown));
+  return failed(waiter.exit_code, failure_text(*record));
 }
 
 // With what has become of the guest.

@@ -2,7 +2,6 @@
 // the core, and answers when the tracker's record has come far enough. On the loop's thread.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 #include <chrono>
 #include <cstdint>
@@ -32,11 +31,10 @@ class MigrationDesk {
   MigrationDesk(CoreRequests& core, MigrationTracker& tracker, Plan plan)
       : core_(core), tracker_(tracker), plan_(std::move(plan)) {}
 
-  // The commands "guest-migrate", "migration-wait-here" and "migration-cancel-here". A failure of a
-  // migration that is on record has that record as its `result`.
-  void migrate(const boost::json::object& request, const control::Answer& answer);
-  void wait(const boost::json::object& request, const control::Answer& answer);
-  void cancel(const boost::json::object& request, const control::Answer& answer);
+  // A failure of a migration that is on record has that record as its `result`.
+  void migrate(const Call<api::MigrateGuest>& call);
+  void wait(const Call<api::WaitForMigrationHere>& call);
+  void cancel(const Call<api::CancelMigrationHere>& call);
 
   void on_reply(const core::Reply& reply);
   void tick();

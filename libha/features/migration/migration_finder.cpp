@@ -7,7 +7,6 @@
 #include <string_view>
 #include <tuple>
 
-#include "libha/base/json/fields.hpp"
 #include "libha/control/caller.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/guests/guest_requests.hpp"
@@ -17,6 +16,8 @@ namespace wardom::daemon {
 namespace {
 
 namespace json = boost::json;
+using api::kMostListedMigrations;
+using api::kUsualListedMigrations;
 using control::reply_error;
 using control::reply_with;
 using history::MigrationState;
@@ -25,9 +26,24 @@ constexpr Duration kRecordsTimeout = std::chrono::seconds{3};
 constexpr Duration kSourceAnswerMargin = std::chrono::seconds{15};
 // Below wire::kMaxRelayedReplyBytes.
 constexpr std::size_t kRecordPageBytes = 48 * 1024;
-constexpr auto kMostListedMigrations = static_cast<std::int64_t>(history::kMaxLoggedMigrations);
+static_assert(kMostListedMigrations == history::kMaxLoggedMigrations);
 constexpr std::size_t kShortestIdPrefix = 4;
 constexpr std::int64_t kLeastFirstShare = 2;
+
+// Parts of replies, for records that are passed on as their hosts have sent them.
+struct PassedMigrations {
+  std::vector<json::object> migrations{};
+};
+BOOST_DESCRIBE_STRUCT(PassedMigrations, (), (migrations))
+struct UnaskedForRecords {
+  std::vector<api::SilentHost> silent{};
+};
+BOOST_DESCRIBE_STRUCT(UnaskedForRecords, (), (silent))
+struct UnconfirmedMigration {
+  MigrationState state{};
+  std::string why{};
+};
+BOOST_DESCRIBE_STRUCT(UnconfirmedMigration, (), (state, why))
 
 bool is_of_guest(const history::MigrationRecord& record, const std::string& about) {
   return record.name == about || parse_bits(about) == static_cast<const Bits128&>(record.guest);
@@ -51,55 +67,48 @@ void mark_unconfirmed(const Sight& sight, history::MigrationRecord& record) {
   record.state = dead ? MigrationState::interrupted : MigrationState::unknown;
 }
 
-std::string unasked_text(const json::array& silent) {
+std::string unasked_text(const std::vector<api::SilentHost>& silent) {
   std::string text;
   for (const auto& one : silent)
-    text += (text.empty() ? "; not asked: " : ", ") + text_of(one.get_object(), "host") + " (" +
-            text_of(one.get_object(), "why") + ")";
+    text += (text.empty() ? "; not asked: " : ", ") + one.host + " (" + one.why + ")";
   return text;
 }
 
 }  // namespace
 
-void MigrationFinder::records(const json::object& request, const control::Answer& answer) {
+void MigrationFinder::records(const Call<api::GetMigrationPage>& call) {
   tracker_.look_at_queue();
-  const auto about = text_of(request, "about");
-  const auto cause = text_of(request, "cause");
-  const auto skip = count_of(request, "skip").value_or(0);
-  auto ended_left = count_of(request, "last").value_or(kUsualListedMigrations);
-  const auto left_out = count_of(request, "older_than_newest");
+  const auto& request = call.request;
+  auto ended_left = request.last;
+  const auto left_out = request.older_than_newest;
   std::int64_t ended = 0;
-  json::array page;
-  json::value next;
+  api::MigrationPage page;
   std::int64_t index = 0;
   std::size_t bytes = 0;
   for (const auto* record : tracker_.all()) {
-    if (!cause.empty() && cause != history::to_text(record->cause)) continue;
-    if (!is_about(*record, about) || (has_ended(record->state) && ended_left-- <= 0)) continue;
+    if (!request.cause.empty() && request.cause != history::to_text(record->cause)) continue;
+    if (!is_about(*record, request.about) || (has_ended(record->state) && ended_left-- <= 0))
+      continue;
     if (left_out && (!has_ended(record->state) || ended++ < *left_out)) continue;
-    if (index++ < skip) continue;
-    auto shown = tracker_.shown(*record);
+    if (index++ < request.skip.value_or(0)) continue;
+    auto shown = mapping::write(tracker_.shown(*record));
     bytes += json::serialize(shown).size();
-    if (bytes > kRecordPageBytes && !page.empty()) {
-      next = index - 1;
+    if (bytes > kRecordPageBytes && !page.migrations.empty()) {
+      page.next = index - 1;
       break;
     }
-    page.push_back(std::move(shown));
+    page.migrations.push_back(std::move(shown));
   }
-  answer(reply_with(json::object{{"migrations", std::move(page)}, {"next", std::move(next)}}));
+  call.reply(page);
 }
 
 // ---- gathering ----------------------------------------------------------------------------------
 
-void MigrationFinder::search(const json::object& request, std::int64_t last, Then then) {
-  const auto search = std::make_shared<Search>(Search{{{"do", "migration-records"},
-                                                       {"about", text_of(request, "about")},
-                                                       {"cause", text_of(request, "cause")},
-                                                       {"last", last}},
-                                                      std::move(then),
-                                                      last});
-  if (const auto guest = text_of(request, "owner_of"); !guest.empty()) {
-    const auto view = sight_().loop.member().guest_called(guest);
+void MigrationFinder::search(const api::MigrationQuery& request, std::int64_t last, Then then) {
+  const auto search =
+      std::make_shared<Search>(Search{{request.about, request.cause, last}, std::move(then), last});
+  if (!request.owner_of.empty()) {
+    const auto view = sight_().loop.member().guest_called(request.owner_of);
     search->asks_all = false;
     if (view) ask_page(search, view->owner == kNoHost ? view->recorded_on : view->owner, 0);
     return finish(search);
@@ -107,8 +116,9 @@ void MigrationFinder::search(const json::object& request, std::int64_t last, The
   // Two hosts have each record.
   const auto hosts = static_cast<std::int64_t>(relay_.host_count());
   const auto share = 2 * last / std::max<std::int64_t>(hosts, 1);
-  search->request["last"] = std::min(last, std::max(share, kLeastFirstShare));
-  relay_.ask_all(search->request, kRecordsTimeout, [this, search](const Relay::Replies& replies) {
+  search->request.last = std::min(last, std::max(share, kLeastFirstShare));
+  const auto line = api::request_of<api::GetMigrationPage>(search->request);
+  relay_.ask_all(line, kRecordsTimeout, [this, search](const Relay::Replies& replies) {
     search->silent = replies.silent;
     for (const auto& [host, reply] : replies.by_host) take_page(search, host, 0, reply);
     finish(search);
@@ -118,9 +128,10 @@ void MigrationFinder::search(const json::object& request, std::int64_t last, The
 void MigrationFinder::ask_page(const std::shared_ptr<Search>& search, HostId host,
                                std::int64_t skip) {
   auto request = search->request;
-  request["skip"] = skip;
+  request.skip = skip;
   ++search->awaited;
-  relay_.ask(host, request, kRecordsTimeout, [this, search, host, skip](const json::value& reply) {
+  const auto line = api::request_of<api::GetMigrationPage>(request);
+  relay_.ask(host, line, kRecordsTimeout, [this, search, host, skip](const json::value& reply) {
     take_page(search, host, skip, reply);
     finish(search);
   });
@@ -128,15 +139,14 @@ void MigrationFinder::ask_page(const std::shared_ptr<Search>& search, HostId hos
 
 void MigrationFinder::take_page(const std::shared_ptr<Search>& search, HostId host,
                                 std::int64_t skip, const json::value& reply) {
-  const auto* result = reply.at("ok") == true ? reply.at("result").if_object() : nullptr;
-  const auto* page = result == nullptr ? nullptr : result->if_contains("migrations");
-  if (page == nullptr || !page->is_array()) {
-    search->silent[host] = text_of(reply.get_object(), "error");
+  const auto page = api::reply_of_line<api::GetMigrationPage>(reply);
+  if (!page) {
+    search->silent[host] = page.error().message;
     return;
   }
   const auto sight = sight_();
   const auto name = Names(sight.config, sight.loop.member()).host_text(host);
-  for (const auto& one : page->get_array()) {
+  for (const auto& one : page.value().migrations) {
     const auto record = history::read_migration_record(one);
     if (!record) continue;
     if (has_ended(record->state)) {
@@ -151,14 +161,14 @@ void MigrationFinder::take_page(const std::shared_ptr<Search>& search, HostId ho
             std::tuple(known->second.record.revision, known->second.by_source))
       search->found[record->id] = {*record, one.get_object(), by_source};
   }
-  if (const auto next = count_of(*result, "next");
+  if (const auto next = page.value().next;
       next && *next > skip && *next <= 2 * kMostListedMigrations)
     ask_page(search, host, *next);
 }
 
 // Those that have sent all that they were asked for, and nothing that is too old for the list.
 std::vector<HostId> MigrationFinder::hosts_with_more(const Search& search) {
-  const auto asked = search.request.at("last").as_int64();
+  const auto asked = search.request.last;
   if (asked >= search.last) return {};
   std::vector<Age> ended;
   for (const auto& [id, one] : search.found)
@@ -179,9 +189,9 @@ void MigrationFinder::finish(const std::shared_ptr<Search>& search) {
   if (--search->awaited > 0) return;
   const auto hosts = hosts_with_more(*search);
   if (hosts.empty()) return conclude(*search);
-  const auto asked = search->request.at("last").as_int64();
-  search->request["older_than_newest"] = asked;
-  search->request["last"] = std::min(search->last, asked + std::max(asked, kUsualListedMigrations));
+  const auto asked = search->request.last;
+  search->request.older_than_newest = asked;
+  search->request.last = std::min(search->last, asked + std::max(asked, kUsualListedMigrations));
   search->awaited = 1;
   for (const HostId host : hosts) ask_page(search, host, 0);
   finish(search);
@@ -193,8 +203,8 @@ void MigrationFinder::conclude(Search& search) const {
   for (auto& [id, one] : search.found) {
     if (search.asks_all && !one.by_source && !has_ended(one.record.state)) {
       mark_unconfirmed(sight, one.record);
-      one.shown["state"] = to_text(one.record.state);
-      one.shown["why"] = one.record.why;
+      one.shown =
+          mapping::overlaid(one.shown, UnconfirmedMigration{one.record.state, one.record.why});
     }
     found.push_back(std::move(one));
   }
@@ -202,17 +212,16 @@ void MigrationFinder::conclude(Search& search) const {
     return std::tuple(!has_ended(one.record.state), one.record.asked_at,
                       std::string_view(one.record.id));
   });
-  json::array silent;
+  Silent silent;
   const Names names(sight.config, sight.loop.member());
-  for (const auto& [host, why] : search.silent)
-    silent.push_back(json::object{{"host", names.host_text(host)}, {"why", why}});
+  for (const auto& [host, why] : search.silent) silent.push_back({names.host_text(host), why});
   search.then(found, silent);
 }
 
 // A guest stands for its migration that is under way, or else for its newest.
-void MigrationFinder::search_one(const json::object& request, const control::Answer& answer,
-                                 std::function<void(const Found&, const json::array&)> then) {
-  const auto about = text_of(request, "about");
+void MigrationFinder::search_one(const api::MigrationQuery& request, const control::Answer& answer,
+                                 std::function<void(const Found&, const Silent&)> then) {
+  const auto& about = request.about;
   if (about.empty()) return answer(reply_error(kUsage, "name a guest, or a migration's id"));
   search(request, kUsualListedMigrations,
          [about, answer, then = std::move(then)](const auto& found, const auto& silent) {
@@ -235,51 +244,46 @@ void MigrationFinder::search_one(const json::object& request, const control::Ans
 
 // ---- commands -----------------------------------------------------------------------------------
 
-void MigrationFinder::list(const json::object& request, const control::Answer& answer) {
-  const auto last = request.contains("last") ? count_of(request, "last") : kUsualListedMigrations;
-  if (!last || *last > kMostListedMigrations)
-    return answer(reply_error(kUsage, "migration list: last is a number from 0 to 1000"));
-  search(request, *last, [answer, last = *last](const auto& found, const auto& silent) {
-    json::array shown;
+void MigrationFinder::list(const Call<api::ListMigrations>& call) {
+  const auto last = call.request.last.value_or(kUsualListedMigrations);
+  search(call.request, last, [answer = call.answer, last](const auto& found, const auto& silent) {
+    PassedMigrations shown;
     std::int64_t ended = 0;
     for (const auto& one : found)
-      if (!has_ended(one.record.state) || ended++ < last) shown.push_back(one.shown);
-    answer(reply_with(json::object{{"migrations", std::move(shown)}, {"silent", silent}}));
+      if (!has_ended(one.record.state) || ended++ < last) shown.migrations.push_back(one.shown);
+    answer(reply_with(mapping::overlaid(mapping::write_object(shown), UnaskedForRecords{silent})));
   });
 }
 
-void MigrationFinder::show(const json::object& request, const control::Answer& answer) {
-  search_one(request, answer, [answer](const Found& found, const json::array& silent) {
-    auto shown = found.shown;
-    shown["silent"] = silent;
-    answer(reply_with(std::move(shown)));
+void MigrationFinder::show(const Call<api::ShowMigration>& call) {
+  const auto& answer = call.answer;
+  search_one(call.request, answer, [answer](const Found& found, const Silent& silent) {
+    answer(reply_with(mapping::overlaid(found.shown, UnaskedForRecords{silent})));
   });
 }
 
-void MigrationFinder::cancel(const json::object& request, const control::Answer& answer) {
-  search_one(request, answer, [this, request, answer](const Found& found, const auto& silent) {
+void MigrationFinder::cancel(const Call<api::CancelMigration>& call) {
+  const auto& answer = call.answer;
+  const api::Envelope who{.by = api::envelope_of(call.line).by,
+                          .caller = control::to_json(control::caller_of(call.line))};
+  search_one(call.request, answer, [this, who, answer](const Found& found, const auto& silent) {
     const auto& record = found.record;
     const auto* source = member_called(sight_(), record.from);
     if (source == nullptr || has_ended(record.state))
       return answer(reply_error(kFailed, cannot_cancel(record) + unasked_text(silent)));
     relay_.ask(source->id,
-               {{"do", "migration-cancel-here"},
-                {"id", record.id},
-                {"by", text_of(request, "by")},
-                {control::kCallerField, control::to_json(control::caller_of(request))}},
+               api::with_envelope(api::request_of<api::CancelMigrationHere>({record.id}), who),
                kCancelTimeout + kSourceAnswerMargin, answer);
   });
 }
 
-void MigrationFinder::wait(const json::object& request, const control::Answer& answer) {
-  const auto name = text_of(request, "host");
-  const auto* source = member_called(sight_(), name);
-  if (source == nullptr) return answer(no_host(name));
-  const auto time = time_of(request, "patience_ms", kMostGuestCommand, kUsualGuestCommand);
-  if (!time) return answer(bad_times());
-  auto passed = request;
-  passed["do"] = "migration-wait-here";
-  relay_.ask(source->id, passed, *time + kSourceAnswerMargin, answer);
+void MigrationFinder::wait(const Call<api::WaitForMigration>& call) {
+  const auto* source = member_called(sight_(), call.request.host);
+  if (source == nullptr) return call.answer(no_host(call.request.host));
+  const Duration time = call.request.patience_ms.value_or(kUsualGuestCommand);
+  relay_.ask(source->id,
+             api::with_envelope(call.line, {.do_ = std::string(api::WaitForMigrationHere::kName)}),
+             time + kSourceAnswerMargin, call.answer);
 }
 
 }  // namespace wardom::daemon

@@ -2,7 +2,6 @@
 // through the relay, and takes a command to the migration's source. On the loop's thread.
 #pragma once
 
-#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <cstdint>
 #include <functional>
@@ -18,35 +17,30 @@
 
 namespace wardom::daemon {
 
-// Of the migrations that have ended, a list has so many unless the request's `last` says otherwise.
-inline constexpr std::int64_t kUsualListedMigrations = 20;
-
-// In a request, `about` is a guest's name or UUID, or the beginning of a migration's id. With
-// `owner_of`, a guest, only that guest's host is asked. `cause` leaves out the migrations of
-// others. Each host first sends its share of the ended migrations, and more only while its oldest
+// Each host first sends its share of the ended migrations, and more only while its oldest
 // is among the newest of all: the traffic grows with `last` plus the hosts, not with their product.
 class MigrationFinder {
  public:
   MigrationFinder(SightSource sight, Relay& relay, MigrationTracker& tracker)
       : sight_(std::move(sight)), relay_(relay), tracker_(tracker) {}
 
-  void list(const boost::json::object& request, const control::Answer& answer);
-  void show(const boost::json::object& request, const control::Answer& answer);
-  void cancel(const boost::json::object& request, const control::Answer& answer);
+  void list(const Call<api::ListMigrations>& call);
+  void show(const Call<api::ShowMigration>& call);
+  void cancel(const Call<api::CancelMigration>& call);
   // Passes "migration-wait" on to the request's `host`.
-  void wait(const boost::json::object& request, const control::Answer& answer);
-  // The command "migration-records": a page of what this host has. With `older_than_newest`, a
-  // number, those under way and so many of the newest are left out.
-  void records(const boost::json::object& request, const control::Answer& answer);
+  void wait(const Call<api::WaitForMigration>& call);
+  // A page of what this host has.
+  void records(const Call<api::GetMigrationPage>& call);
 
  private:
   struct Found {
     history::MigrationRecord record;
-    boost::json::object shown;
+    boost::json::object shown;  // with any key of a later release
     bool by_source{false};
   };
+  using Silent = std::vector<api::SilentHost>;
   // Those under way first, and the newest first.
-  using Then = std::function<void(const std::vector<Found>&, const boost::json::array& silent)>;
+  using Then = std::function<void(const std::vector<Found>&, const Silent& silent)>;
   using Age = std::pair<WallTime, std::string>;  // when it was asked for, and its id
   // Of a host's ended migrations.
   struct Progress {
@@ -54,7 +48,7 @@ class MigrationFinder {
     Age oldest{};
   };
   struct Search {
-    boost::json::object request;
+    api::MigrationPageRequest request;
     Then then;
     std::int64_t last{0};
     std::map<HostId, Progress> progress{};
@@ -64,9 +58,9 @@ class MigrationFinder {
     bool asks_all{true};
   };
 
-  void search(const boost::json::object& request, std::int64_t last, Then then);
-  void search_one(const boost::json::object& request, const control::Answer& answer,
-                  std::function<void(const Found&, const boost::json::array& silent)> then);
+  void search(const api::MigrationQuery& request, std::int64_t last, Then then);
+  void search_one(const api::MigrationQuery& request, const control::Answer& answer,
+                  std::function<void(const Found&, const Silent& silent)> then);
   void ask_page(const std::shared_ptr<Search>& search, HostId host, std::int64_t skip);
   void take_page(const std::shared_ptr<Search>& search, HostId host, std::int64_t skip,
                  const boost::json::value& reply);

@@ -1,7 +1,5 @@
 #include "libha/features/migration/migration_plan.hpp"
 
-#include <array>
-#include <boost/json.hpp>
 #include <utility>
 
 #include "libha/base/input/text.hpp"
@@ -11,18 +9,9 @@
 namespace wardom::daemon {
 namespace {
 
-namespace json = boost::json;
-
-json::object finding_object(const preflight::Finding& finding) {
-  return {{"id", finding.id},
-          {"why", input::as_utf8(finding.why)},
-          {"fix", finding.fix.empty() ? json::value() : json::value(input::as_utf8(finding.fix))}};
-}
-
-json::array finding_list(const std::vector<preflight::Finding>& findings) {
-  json::array list;
-  for (const auto& finding : findings) list.push_back(finding_object(finding));
-  return list;
+api::MigrationFinding migration_finding(const preflight::Finding& finding,
+                                        const std::string& host = {}) {
+  return {finding.id, input::as_utf8(finding.why), input::as_utf8(finding.fix), host};
 }
 
 // Why the estimate may be far off; empty: it should be within 30 %.
@@ -38,33 +27,22 @@ std::string why_unsure(const MigrationPlan& plan, const core::MigrationEstimate&
   return {};
 }
 
-void add_estimate(const MigrationPlan& plan, json::object& shown) {
-  constexpr std::array kSources{"migrations", "probe", "configured", "interface", "assumed"};
-  const bool known = plan.estimate.has_value();
-  const auto estimate = plan.estimate.value_or(core::MigrationEstimate{});
-  const auto add = [&](const char* key, bool has, json::value value) {
-    shown[key] = has ? std::move(value) : json::value();
-  };
-  const auto& dirty = plan.size.dirty_bytes_per_second;
-  add("mode", known, estimate.method == core::MigrationMethod::pre_copy ? "pre-copy" : "post-copy");
-  add("estimate_s", estimate.time.has_value(),
-      static_cast<double>(whole_ms(estimate.time.value_or(Duration{}))) / 1000);
-  const auto unsure = estimate.time ? why_unsure(plan, estimate) : std::string{};
-  add("estimate_unsure", !unsure.empty(), json::value(unsure));
-  add("converges", known && (dirty || estimate.method == core::MigrationMethod::post_copy),
-      estimate.time.has_value());
-  add("passes", estimate.time.has_value(), estimate.passes);
-  add("throttle_percent", known, estimate.throttle_percent);
-  add("max_pause_ms", plan.spec.max_pause.has_value(),
-      whole_ms(plan.spec.max_pause.value_or(Duration{})));
-  add("link", known, plan.link == Link::mgmt ? "mgmt" : "storage");
-  add("encrypted", known, plan.encrypted);
-  add("bytes_per_second", known, estimate.bytes_per_second);
-  add("rate_source", known, kSources.at(static_cast<std::size_t>(plan.rate_source)));
-  add("memory_bytes", plan.size.memory_bytes > 0, plan.size.memory_bytes);
-  add("used_bytes", plan.size.memory_bytes > 0, plan.size.used_bytes);
-  add("dirty_bytes_per_second", dirty.has_value(), dirty.value_or(0));
-  add("disk_bytes", known, plan.size.disk_bytes);
+void add_estimate(const MigrationPlan& plan, const core::MigrationEstimate& estimate,
+                  api::MigrationDryRun& shown) {
+  shown.mode = estimate.method;
+  if (estimate.time) {
+    shown.estimate_s = static_cast<double>(whole_ms(*estimate.time)) / 1000;
+    if (auto why = why_unsure(plan, estimate); !why.empty()) shown.estimate_unsure = std::move(why);
+    shown.passes = estimate.passes;
+  }
+  if (plan.size.dirty_bytes_per_second || estimate.method == core::MigrationMethod::post_copy)
+    shown.converges = estimate.time.has_value();
+  shown.throttle_percent = estimate.throttle_percent;
+  shown.link = plan.link == Link::mgmt ? "mgmt" : "storage";
+  shown.encrypted = plan.encrypted;
+  shown.bytes_per_second = estimate.bytes_per_second;
+  shown.rate_source = mapping::word_of(plan.rate_source);
+  shown.disk_bytes = plan.size.disk_bytes;
 }
 
 }  // namespace
@@ -80,31 +58,32 @@ std::vector<HostId> MigrationPlan::other_targets() const {
   return others;
 }
 
-json::object to_json(const MigrationPlan& plan) {
-  json::array targets;
-  for (const auto& target : plan.targets) targets.emplace_back(target.name);
-  json::array excluded;
-  for (const auto& host : plan.excluded) {
-    auto one = finding_object(host.finding);
-    one["host"] = host.name;
-    excluded.push_back(std::move(one));
+api::MigrationDryRun dry_run_of(const MigrationPlan& plan) {
+  api::MigrationDryRun shown{.guest = plan.name,
+                             .possible = plan.possible(),
+                             .from = plan.from,
+                             .dirty_bytes_per_second = plan.size.dirty_bytes_per_second,
+                             .copy_disks = plan.spec.copy_disks,
+                             .exit = plan.exit_code};
+  if (plan.possible() && !plan.targets.empty()) {
+    shown.to = plan.targets.front().name;
+    if (!plan.why_target.empty()) shown.why_to = history::in_plain_words(plan.why_target);
   }
-  const bool goes = plan.possible() && !targets.empty();
-  json::object shown{{"guest", plan.name},
-                     {"possible", plan.possible()},
-                     {"from", plan.from},
-                     {"to", goes ? targets.front() : json::value()},
-                     {"why_to", goes && !plan.why_target.empty()
-                                    ? json::value(history::in_plain_words(plan.why_target))
-                                    : json::value()}};
-  add_estimate(plan, shown);
-  shown["copy_disks"] = json::value_from(plan.spec.copy_disks);
-  shown["targets"] = std::move(targets);
-  shown["excluded"] = std::move(excluded);
-  shown["refusals"] = finding_list(plan.findings.refusals);
-  shown["remarks"] = finding_list(plan.findings.remarks);
-  for (const auto& remark : plan.findings.remarks)
-    if (remark.id == kToleranceFinding) shown["admission"] = finding_object(remark);
+  if (plan.estimate) add_estimate(plan, *plan.estimate, shown);
+  if (plan.spec.max_pause) shown.max_pause_ms = whole_ms(*plan.spec.max_pause);
+  if (plan.size.memory_bytes > 0) {
+    shown.memory_bytes = plan.size.memory_bytes;
+    shown.used_bytes = plan.size.used_bytes;
+  }
+  for (const auto& target : plan.targets) shown.targets.push_back(target.name);
+  for (const auto& host : plan.excluded)
+    shown.excluded.push_back(migration_finding(host.finding, host.name));
+  for (const auto& refusal : plan.findings.refusals)
+    shown.refusals.push_back(migration_finding(refusal));
+  for (const auto& remark : plan.findings.remarks) {
+    shown.remarks.push_back(migration_finding(remark));
+    if (remark.id == kToleranceFinding) shown.admission = shown.remarks.back();
+  }
   return shown;
 }
 

@@ -1,12 +1,12 @@
-// The outcome of the check before a live migration, and its JSON.
+// The outcome of the check before a live migration.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "libha/api/migrations.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/migration/estimate.hpp"
 #include "libha/features/migration/preflight/findings.hpp"
@@ -38,6 +38,7 @@ struct ExcludedHost {
 
 // Where the link's rate comes from.
 enum class RateSource : std::uint8_t { migrations, probe, configured, interface, assumed };
+BOOST_DESCRIBE_ENUM(RateSource, migrations, probe, configured, interface, assumed)
 
 struct MigrationPlan {
   std::string name;  // of the guest
@@ -64,8 +65,7 @@ struct MigrationPlan {
   std::vector<HostId> other_targets() const;
 };
 
-// What `guest migrate --dry-run --json` prints.
-boost::json::object to_json(const MigrationPlan& plan);
+api::MigrationDryRun dry_run_of(const MigrationPlan& plan);
 // The refusals with their remedies, for an error.
 std::string refusal_text(const MigrationPlan& plan);
 // The remarks with their remedies, for a warning, but for kToleranceFinding; empty: there are none.

@@ -9,12 +9,10 @@
 #include <utility>
 
 #include "libha/base/input/text.hpp"
-#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/features/host_reports.hpp"
 #include "libha/features/migration/tls/setup_host.hpp"
-#include "libha/features/request_parts.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -37,13 +35,10 @@ boost::json::value hosts_for_setup(const Sight& sight, const Relay& relay) {
         "tls-setup waits for format level 2, to which the domain rises once all its hosts run this "
         "release; until then, install certificates of your own and set `tls = true` in "
         "[migration]");
-  boost::json::array list;
+  api::TlsHosts list;
   for (const auto* host : sight.config.members(sight.self.domain))
-    list.push_back(boost::json::object{{"name", host->name},
-                                       {"mgmt", host->mgmt},
-                                       {"storage", host->storage},
-                                       {"unreachable", relay.why_unreachable(host->id)}});
-  return control::reply_with(boost::json::object{{"hosts", std::move(list)}});
+    list.hosts.push_back({host->name, host->mgmt, host->storage, relay.why_unreachable(host->id)});
+  return control::reply_with(mapping::write(list));
 }
 
 }  // namespace
@@ -144,44 +139,41 @@ void MigrationTls::after_turn(const core::Member& member, const HostReports& rep
   if (std::exchange(state_.known, known) != known) publish();
 }
 
-void MigrationTls::list_hosts(const Sight& sight, const boost::json::object& /*request*/,
-                              const control::Answer& answer) {
-  answer(hosts_for_setup(sight, hands_.relay()));
+void MigrationTls::list_hosts(const Sight& sight, const Call<api::ListTlsHosts>& call) {
+  call.answer(hosts_for_setup(sight, hands_.relay()));
 }
 
-void MigrationTls::forward(const Sight& sight, const boost::json::object& request,
-                           const control::Answer& answer) {
+void MigrationTls::forward(const Sight& sight, const Call<api::ForwardTlsStep>& call) {
   auto& relay = hands_.relay();
-  const auto name = text_of(request, "host");
+  const auto& answer = call.answer;
+  const auto& name = call.request.host;
   const auto* host = member_called(sight, name);
   if (host == nullptr) return answer(no_host(name));
   // The relay's own errors advise to run the command on that host, which does not help here.
   if (auto why = relay.why_unreachable(host->id); !why.empty())
     return answer(control::reply_error(kFailed, std::move(why)));
-  auto passed = request;
-  passed["do"] = "migration-tls-step";
+  const auto passed = api::with_envelope(call.line, {.do_ = std::string(api::RunTlsStep::kName)});
   relay.ask(host->id, passed, kTlsStepTimeout, [answer](boost::json::value reply) {
-    answer(reply.as_object().contains("silent")
+    answer(api::error_in(reply).silent
                ? control::reply_error(kFailed, "its wardomd has not answered")
                : std::move(reply));
   });
 }
 
-void MigrationTls::step(const Sight& sight, const boost::json::object& request,
-                        const control::Answer& answer) {
-  if (steps_waiting_ >= kMaxPending) return answer(too_many());
+void MigrationTls::step(const Sight& sight, const Call<api::RunTlsStep>& call) {
+  if (steps_waiting_ >= kMaxPending) return call.answer(too_many());
   ++steps_waiting_;
-  hands_.work([this, host = host_, request, answer, epoch = state_.own.epoch,
-               by = asker(sight, request), now = seconds_now(sight)] {
+  hands_.work([this, host = host_, request = call.request, later = call.later(),
+               epoch = state_.own.epoch, by = asker(sight, call.line), now = seconds_now(sight)] {
     host->refresh(epoch);
     const auto reply = host->step(request, now);
-    const bool installed = reply && text_of(request, "step") == "install";
-    return [this, answer, by, reply, installed, found = host->refresh(epoch)] {
+    const bool installed = reply && request.step == api::TlsStep::install;
+    return [this, later, by, reply, installed, found = host->refresh(epoch)] {
       --steps_waiting_;
       take(found);
       if (installed) hands_.log("has a new certificate for migrations, by " + by);
-      answer(reply ? control::reply_with(reply.value())
-                   : control::reply_error(kFailed, reply.error().message));
+      if (!reply) return later.fail(kFailed, reply.error().message);
+      later.reply(reply.value());
     };
   });
 }

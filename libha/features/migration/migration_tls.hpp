@@ -2,16 +2,15 @@
 // tls-setup` (decision 0050). On the loop's thread, except for encrypts().
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 
-#include "libha/control/control_server.hpp"
+#include "libha/api/migration_tls.hpp"
 #include "libha/control/relay/relay.hpp"
-#include "libha/features/context.hpp"
 #include "libha/features/migration/tls_views.hpp"
+#include "libha/features/request_parts.hpp"
 
 namespace wardom::tls {
 class SetupHost;
@@ -41,12 +40,10 @@ class MigrationTls {
   void after_turn(const core::Member& member, const HostReports& reports, Instant now);
 
   // Passes a step of a setup to the request's "host".
-  void forward(const Sight& sight, const boost::json::object& request,
-               const control::Answer& answer);
+  void forward(const Sight& sight, const Call<api::ForwardTlsStep>& call);
   // The hosts of the domain, with their addresses and why they cannot be asked.
-  void list_hosts(const Sight& sight, const boost::json::object& request,
-                  const control::Answer& answer);
-  void step(const Sight& sight, const boost::json::object& request, const control::Answer& answer);
+  void list_hosts(const Sight& sight, const Call<api::ListTlsHosts>& call);
+  void step(const Sight& sight, const Call<api::RunTlsStep>& call);
 
  private:
   class Gate;

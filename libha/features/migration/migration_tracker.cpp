@@ -7,7 +7,6 @@
 #include <set>
 #include <utility>
 
-#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/migration_id.hpp"
 
@@ -22,18 +21,19 @@ constexpr Duration kRecordCopyTimeout = std::chrono::seconds{5};
 // The hand-over does not wait for libvirt's last reading, but the record's figures need it.
 constexpr Duration kLastReadingTimeout = std::chrono::seconds{5};
 
-json::object progress_object(const core::MigrationProgress& progress) {
-  return {{"elapsed_ms", whole_ms(progress.elapsed)},
-          {"total_bytes", progress.total_bytes},
-          {"sent_bytes", progress.sent_bytes},
-          {"remaining_bytes", progress.remaining_bytes},
-          {"bytes_per_second", progress.bytes_per_second},
-          {"dirty_bytes_per_second", progress.dirty_bytes_per_second},
-          {"pass", progress.passes},
-          {"throttle_percent", progress.throttle_percent},
-          {"left_ms", progress.time_left ? json::value(whole_ms(*progress.time_left)) : nullptr},
-          {"stalled", progress.stalled},
-          {"action", progress.action.empty() ? json::value() : json::value(progress.action)}};
+api::MigrationProgress shown_progress(const core::MigrationProgress& progress) {
+  return {
+      .elapsed_ms = whole_ms(progress.elapsed),
+      .total_bytes = progress.total_bytes,
+      .sent_bytes = progress.sent_bytes,
+      .remaining_bytes = progress.remaining_bytes,
+      .bytes_per_second = progress.bytes_per_second,
+      .dirty_bytes_per_second = progress.dirty_bytes_per_second,
+      .pass = progress.passes,
+      .throttle_percent = progress.throttle_percent,
+      .left_ms = progress.time_left ? std::optional(whole_ms(*progress.time_left)) : std::nullopt,
+      .stalled = progress.stalled,
+      .action = progress.action};
 }
 
 std::string route_text(const history::MigrationRecord& record) {
@@ -348,7 +348,7 @@ void MigrationTracker::save(Record& record) {
   for (const auto& attempt : record.attempts) targets.insert(attempt.to);
   for (const auto& name : targets)
     if (const auto* target = member_called(sight_(), name))
-      relay_.ask(target->id, {{"do", "migration-copy"}, {"record", history::to_json(record)}},
+      relay_.ask(target->id, api::request_of<api::CopyMigrationRecord>({mapping::write(record)}),
                  kRecordCopyTimeout, [](const json::value& /*reply*/) {});
 }
 
@@ -361,15 +361,14 @@ void MigrationTracker::report(const Record& record, core::Event event, core::Sev
 
 // ---- records ------------------------------------------------------------------------------------
 
-void MigrationTracker::take_copy(const json::object& request, const control::Answer& answer) {
-  const auto* field = request.if_contains("record");
-  const auto record = field == nullptr ? std::nullopt : history::read_migration_record(*field);
+void MigrationTracker::take_copy(const Call<api::CopyMigrationRecord>& call) {
+  const auto record = history::read_migration_record(call.request.record);
   const auto* known = record ? find(record->id) : nullptr;
-  if (!record || record->from != text_of(request, kFromHost) ||
+  if (!record || record->from != api::envelope_of(call.line).from_host ||
       record->from == sight_().self.name || (known != nullptr && known->from != record->from))
-    return answer(control::reply_error(kUsage, "only its source sends a migration's record"));
+    return call.fail(kUsage, "only its source sends a migration's record");
   log_.put(*record);
-  answer(control::reply_with(json::object{}));
+  call.reply({});
 }
 
 const MigrationTracker::Record* MigrationTracker::find(const std::string& id) const {
@@ -395,13 +394,11 @@ std::vector<const MigrationTracker::Record*> MigrationTracker::all() const {
   return all;
 }
 
-json::object MigrationTracker::shown(const Record& record) const {
-  auto fields = history::to_json(record);
-  fields["progress"] = nullptr;
+api::Migration MigrationTracker::shown(const Record& record) const {
   if (const auto live = live_.find(record.id);
       live != live_.end() && live->second.progress && record.state == MigrationState::running)
-    fields["progress"] = progress_object(*live->second.progress);
-  return fields;
+    return {record, shown_progress(*live->second.progress)};
+  return {record};
 }
 
 std::string MigrationTracker::metrics() const {

@@ -3,7 +3,6 @@
 // record, which outlives the source. On the loop's thread.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <cstddef>
 #include <filesystem>
 #include <functional>
@@ -42,8 +41,8 @@ class MigrationTracker {
   void tick();
   // Notes what each queued migration waits for now.
   void look_at_queue();
-  // The command "migration-copy": another host's record.
-  void take_copy(const boost::json::object& request, const control::Answer& answer);
+  // Another host's record.
+  void take_copy(const Call<api::CopyMigrationRecord>& call);
 
   // Valid until the next change. nullptr: there is none.
   [[nodiscard]] const Record* find(const std::string& id) const;
@@ -54,7 +53,7 @@ class MigrationTracker {
   // With the copies; the newest first.
   [[nodiscard]] std::vector<const Record*> all() const;
   // With its progress.
-  [[nodiscard]] boost::json::object shown(const Record& record) const;
+  [[nodiscard]] api::Migration shown(const Record& record) const;
   [[nodiscard]] std::string metrics() const;
   [[nodiscard]] std::string trouble() const { return log_.trouble(); }
 

@@ -5,7 +5,6 @@
 #include <chrono>
 
 #include "libha/api/policy/syntax.hpp"
-#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 
 namespace wardom::daemon {
@@ -26,15 +25,15 @@ std::int64_t whole_us(Duration time) {
   return std::chrono::duration_cast<std::chrono::microseconds>(time).count();
 }
 
-std::optional<history::Resumption> read_resumption(const json::object& result, Instant asked,
+std::optional<history::Resumption> read_resumption(const api::MigrationProbe& result, Instant asked,
                                                    core::Now now) {
-  const auto at = count_of(result, "resumed_at_ms");
-  const auto ago = count_of(result, "resumed_ago_us");
-  const auto held = count_of(result, "held_us");
+  const auto at = result.resumed_at_ms;
+  const auto ago = result.resumed_ago_us;
+  const auto held = result.held_us;
   if (!at || !ago || !held || *ago > whole_us(std::chrono::hours{2}) ||
       *held > whole_us(now.at - asked))
     return std::nullopt;
-  return history::Resumption{WallTime{*at}, std::chrono::microseconds{*ago},
+  return history::Resumption{*at, std::chrono::microseconds{*ago},
                              now.at - asked - std::chrono::microseconds{*held}, now.wall};
 }
 
@@ -79,7 +78,7 @@ void MigrationVerifier::tick() {
 void MigrationVerifier::ask(Pending& pending) {
   pending.ask_at.reset();
   const auto asked = sight_().loop.now().at;
-  relay_.ask(pending.to, {{"do", "migration-probe"}, {"guest", to_uuid(pending.guest)}},
+  relay_.ask(pending.to, api::request_of<api::ProbeMigratedGuest>({to_uuid(pending.guest)}),
              pending.probe.empty() ? kPauseAnswerTimeout : kProbeAnswerTimeout,
              [this, &pending, asked](const json::value& reply) { take(pending, reply, asked); });
 }
@@ -88,16 +87,16 @@ void MigrationVerifier::take(Pending& pending, const json::value& reply, Instant
   const auto sight = sight_();
   const auto now = sight.loop.now();
   const auto target = Names(sight.config, sight.loop.member()).host_text(pending.to);
-  const auto* result = reply.at("ok") == true ? reply.at("result").if_object() : nullptr;
-  const auto found = result == nullptr ? "" : text_of(*result, "found");
+  const auto result = mapping::if_read(api::reply_of_line<api::ProbeMigratedGuest>(reply));
+  const auto found = result ? result->found : "";
   auto& outcome = pending.outcome;
-  if (result != nullptr && pending.paused_at)
+  if (result && pending.paused_at)
     if (const auto resumption = read_resumption(*result, asked, now))
       if (const auto pause = history::pause_between(*pending.paused_at, *resumption);
           pause && (!outcome.pause || pause->error < outcome.pause->error))
         outcome.pause = pause;
   // The target has recorded that it runs the guest, which without a probe is all that it takes.
-  if (found == "answers" || found == "runs" || (result == nullptr && pending.probe.empty())) {
+  if (found == "answers" || found == "runs" || (!result && pending.probe.empty())) {
     if (found == "answers") outcome.answered = true;
     pending.ended = true;
     return;
@@ -108,12 +107,12 @@ void MigrationVerifier::take(Pending& pending, const json::value& reply, Instant
   }
   pending.ended = true;
   outcome.failed = true;
-  if (!pending.probe.empty() && result != nullptr) outcome.answered = false;
+  if (!pending.probe.empty() && result) outcome.answered = false;
   if (found == "gone")
     outcome.why = "has arrived on " + target + ", and no longer runs there";
   else if (found == "paused")
     outcome.why = "has arrived on " + target + ", and is paused there";
-  else if (result == nullptr)
+  else if (!result)
     outcome.why = "has arrived on " + target + ", which has not said since whether its probe " +
                   pending.probe + " answers";
   else
@@ -122,23 +121,25 @@ void MigrationVerifier::take(Pending& pending, const json::value& reply, Instant
                   (pending.was_up ? "" : ", nor had it before the migration");
 }
 
-void MigrationVerifier::probe(const json::object& request, const control::Answer& answer) {
+void MigrationVerifier::probe(const Call<api::ProbeMigratedGuest>& call) {
   const auto sight = sight_();
   const auto& member = sight.loop.member();
-  const auto id = parse_bits(text_of(request, "guest"));
-  if (!id) return answer(control::reply_error(kUsage, "`guest` is a UUID"));
+  const auto id = parse_bits(call.request.guest);
+  if (!id) return call.fail(kUsage, "`guest` is a UUID");
   const GuestId guest{*id};
-  const auto reply = [this, guest, answer, asked = sight.loop.now().at](const char* found) {
+  const auto reply = [this, guest, later = call.later(),
+                      asked = sight.loop.now().at](const char* found) {
     const auto now = sight_().loop.now().at;
-    json::object result{{"found", found}, {"held_us", whole_us(now - asked)}};
+    api::MigrationProbe result{found, whole_us(now - asked)};
     if (const auto resumed = pauses_.resumed_at(guest)) {
-      result["resumed_at_ms"] = resumed->wall.ms;
-      result["resumed_ago_us"] = whole_us(now - resumed->at);
+      result.resumed_at_ms = resumed->wall;
+      result.resumed_ago_us = whole_us(now - resumed->at);
     }
-    answer(control::reply_with(std::move(result)));
+    later.reply(result);
   };
   const auto view = member.guest_called(to_uuid(guest));
-  if (!member.hypervisor_answers() || (!view && !has_read_all(member))) return answer(not_yet());
+  if (!member.hypervisor_answers() || (!view && !has_read_all(member)))
+    return call.answer(not_yet());
   const auto* seen = member.seen_here(guest);
   if (!core::runs(seen)) return reply("gone");
   if (seen->running != core::Running::yes) return reply("paused");

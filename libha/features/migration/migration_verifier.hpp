@@ -3,7 +3,6 @@
 // no state. Nothing here acts on the guest. On the loop's thread.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 #include <cstdint>
 #include <functional>
@@ -13,6 +12,7 @@
 #include <string>
 #include <utility>
 
+#include "libha/api/migrations.hpp"
 #include "libha/control/relay/relay.hpp"
 #include "libha/features/migration/log/guest_pause.hpp"
 #include "libha/features/request_parts.hpp"
@@ -42,8 +42,8 @@ class MigrationVerifier {
               std::function<void(const Verification&)> then);
   void tick();
 
-  // At the target: the command "migration-probe".
-  void probe(const boost::json::object& request, const control::Answer& answer);
+  // At the target.
+  void probe(const Call<api::ProbeMigratedGuest>& call);
 
  private:
   struct Pending {

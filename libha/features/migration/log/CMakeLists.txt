@@ -1,5 +1,5 @@
 # What is kept of each migration.
 wardom_layer(migration_log
   SOURCES guest_pause.cpp migration_log.cpp migration_record.cpp
-  DEPENDS input json proc runtime
+  DEPENDS api input json proc runtime
   LIBRARIES Threads::Threads)

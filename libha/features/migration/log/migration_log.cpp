@@ -24,6 +24,12 @@ namespace {
 // Above the longest record, with each character of its texts escaped.
 constexpr std::size_t kMaxMigrationLineBytes = 64 * 1024;
 
+// A line has this key after those of its record.
+struct MigrationLineFormat {
+  int format{kMigrationLogFormat};
+};
+BOOST_DESCRIBE_STRUCT(MigrationLineFormat, (), (format))
+
 Result<void> append_lines(const std::string& path, const std::string& lines) {
   const proc::Descriptor file(::open(path.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC));
   const auto written = file.get() < 0 ? -1 : ::write(file.get(), lines.data(), lines.size());
@@ -104,15 +110,13 @@ class MigrationLog::Writer {
 std::optional<MigrationRecord> read_migration_line(std::string_view line) {
   boost::system::error_code error;
   const auto value = boost::json::parse({line.data(), line.size()}, error);
-  const auto* format = value.is_object() ? value.get_object().if_contains("format") : nullptr;
-  if (format == nullptr || *format != kMigrationLogFormat) return std::nullopt;
+  const auto stamp = mapping::read<MigrationLineFormat>(value);
+  if (!stamp || stamp.value().format != kMigrationLogFormat) return std::nullopt;
   return read_migration_record(value);
 }
 
 std::string migration_line(const MigrationRecord& record) {
-  auto fields = to_json(record);
-  fields["format"] = kMigrationLogFormat;
-  return boost::json::serialize(fields) + "\n";
+  return boost::json::serialize(mapping::overlaid(to_json(record), MigrationLineFormat{})) + "\n";
 }
 
 MigrationLog::MigrationLog(const std::filesystem::path& file)

@@ -4,64 +4,9 @@
 #include <utility>
 
 #include "libha/base/input/text.hpp"
-#include "libha/base/json/core_values.hpp"
 #include "libha/core/base/migration_id.hpp"
 
-namespace wardom::core {
-
-BOOST_DESCRIBE_ENUM(MigrationMethod, pre_copy, post_copy)
-BOOST_DESCRIBE_ENUM(MigrationCause, command, pacemaker, maintenance, health, balance, network)
-
-}  // namespace wardom::core
-
 namespace wardom::history {
-
-BOOST_DESCRIBE_ENUM(MigrationState, checking, queued, running, verifying, done, failed, cancelled,
-                    unverified, interrupted, unknown)
-BOOST_DESCRIBE_STRUCT(MigrationAttempt, (), (to, method, began_at, why))
-BOOST_DESCRIBE_STRUCT(MigrationFigures, (),
-                      (total_ms, waited_ms, pause_ms, pause_error_ms, downtime_ms, bytes, passes,
-                       encrypted, verified))
-BOOST_DESCRIBE_STRUCT(MigrationRecord, (),
-                      (id, revision, name, guest, by, cause, reason, state, why, from, to, asked_at,
-                       ended_at, figures, attempts))
-
-static void json_keys(mapping::Keys<MigrationAttempt>& keys) {
-  using A = MigrationAttempt;
-  keys.may_lack()
-      .tolerate_wrong_values()
-      .null_if_default(&A::to, &A::why)
-      .limit({.least = 0}, &A::began_at)
-      .rename(&A::method, "mode")
-      .rename(&A::began_at, "began_at_ms");
-}
-
-static void json_keys(mapping::Keys<MigrationFigures>& keys) {
-  using F = MigrationFigures;
-  keys.may_lack().tolerate_wrong_values().limit({.least = 0}, &F::total_ms, &F::waited_ms,
-                                                &F::pause_ms, &F::pause_error_ms, &F::downtime_ms,
-                                                &F::bytes, &F::passes);
-}
-
-static void json_keys(mapping::Keys<MigrationRecord>& keys) {
-  using R = MigrationRecord;
-  const auto is_done = [](const R& record) { return record.state == MigrationState::done; };
-  const auto last_method = [](const R& record) {
-    return record.attempts.empty() ? std::nullopt : std::optional(record.attempts.back().method);
-  };
-  keys.may_lack()
-      .tolerate_wrong_values()
-      .require(&R::id, &R::guest, &R::from, &R::asked_at)
-      .null_if_default(&R::by, &R::reason, &R::why, &R::to)
-      .limit({.least = 0}, &R::revision, &R::asked_at, &R::ended_at)
-      .derive_before(&R::why, "done", is_done)
-      .derive_before(&R::asked_at, "mode", last_method)
-      .rename(&R::name, "guest")
-      .rename(&R::guest, "uuid")
-      .rename(&R::asked_at, "asked_at_ms")
-      .rename(&R::ended_at, "ended_at_ms")
-      .flatten(&R::figures);
-}
 
 const char* to_text(MigrationState state) { return mapping::word_of(state).c_str(); }
 const char* to_text(core::MigrationMethod method) { return mapping::word_of(method).c_str(); }

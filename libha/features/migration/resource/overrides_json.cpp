@@ -1,98 +1,54 @@
 #include "libha/features/migration/resource/overrides_json.hpp"
 
-#include <boost/json.hpp>
-#include <cstdint>
-#include <limits>
+#include <algorithm>
 #include <string>
-#include <string_view>
 #include <utility>
 
 #include "libha/features/migration/resource/uris.hpp"
 
+namespace wardom::core {
+
+BOOST_DESCRIBE_ENUM(MigrationCompression, xbzrle, zstd)  // a resource can ask for no other
+BOOST_DESCRIBE_STRUCT(MigrationOverrides, (),
+                      (uri, data_uri, data_port, encrypt, tls_name, post_copy, auto_converge,
+                       streams, compression))
+static void json_keys(mapping::Keys<MigrationOverrides>& keys) {
+  keys.omit_default()
+      .limit({.least = 1}, &MigrationOverrides::data_port)
+      .limit({1, kMaxMigrationStreams}, &MigrationOverrides::streams);
+}
+
+}  // namespace wardom::core
+
 namespace wardom::resource {
-namespace {
 
-namespace json = boost::json;
-using core::MigrationCompression;
-
-// Each of these returns the fault; empty: none.
-
-std::string read_text(const json::value& value, std::string (*fault_of)(std::string_view),
-                      std::string& target) {
-  if (!value.is_string()) return "is a text";
-  target = value.get_string().c_str();
-  return fault_of(value.get_string());
+void put_migration(const Migration& migration, api::MigrateRequest& request) {
+  request.mode = mapping::if_read(mapping::read<api::MigrateMode>(mapping::write(migration.mode)));
+  if (migration.max_pause) request.max_pause_ms.emplace(whole_ms(*migration.max_pause));
+  request.bandwidth_mib = migration.bandwidth_mib;
+  request.copy_storage = migration.copy_storage;
+  if (auto overrides = mapping::write_object(migration.overrides); !overrides.empty())
+    request.overrides = std::move(overrides);
 }
 
-template <class Flag>
-std::string read_flag(const json::value& value, Flag& target) {
-  if (!value.is_bool()) return "is true or false";
-  target = value.get_bool();
-  return {};
-}
-
-template <class Number>
-std::string read_number(const json::value& value, std::int64_t most, Number& target) {
-  const auto* number = value.if_int64();
-  if (number == nullptr || *number < 1 || *number > most)
-    return "is a number from 1 to " + std::to_string(most);
-  target = static_cast<Number>(*number);
-  return {};
-}
-
-std::string read_override(std::string_view key, const json::value& value,
-                          core::MigrationOverrides& overrides) {
-  if (key == "uri") return read_text(value, remote_uri_fault, overrides.uri);
-  if (key == "data_uri") return read_text(value, data_uri_fault, overrides.data_uri);
-  if (key == "tls_name") return read_text(value, host_name_fault, overrides.tls_name);
-  if (key == "data_port")
-    return read_number(value, std::numeric_limits<std::uint16_t>::max(), overrides.data_port);
-  if (key == "streams") return read_number(value, core::kMaxMigrationStreams, overrides.streams);
-  if (key == "encrypt") return read_flag(value, overrides.encrypt);
-  if (key == "post_copy") return read_flag(value, overrides.post_copy);
-  if (key == "auto_converge") return read_flag(value, overrides.auto_converge);
-  if (key != "compression") return "is not known; is the agent of another release?";
-  if (value != "xbzrle" && value != "zstd") return "is xbzrle or zstd";
-  overrides.compression =
-      value == "zstd" ? MigrationCompression::zstd : MigrationCompression::xbzrle;
-  return {};
-}
-
-json::object overrides_object(const core::MigrationOverrides& overrides) {
-  json::object fields;
-  if (!overrides.uri.empty()) fields["uri"] = overrides.uri;
-  if (!overrides.data_uri.empty()) fields["data_uri"] = overrides.data_uri;
-  if (overrides.data_port != 0) fields["data_port"] = std::int64_t{overrides.data_port};
-  if (overrides.encrypt) fields["encrypt"] = true;
-  if (!overrides.tls_name.empty()) fields["tls_name"] = overrides.tls_name;
-  if (overrides.post_copy) fields["post_copy"] = *overrides.post_copy;
-  if (overrides.auto_converge) fields["auto_converge"] = true;
-  if (overrides.streams != 0) fields["streams"] = std::int64_t{overrides.streams};
-  if (overrides.compression)
-    fields["compression"] = overrides.compression == MigrationCompression::zstd ? "zstd" : "xbzrle";
-  return fields;
-}
-
-}  // namespace
-
-void put_migration(const Migration& migration, json::object& request) {
-  if (!migration.mode.empty()) request["mode"] = migration.mode;
-  if (migration.max_pause) request["max_pause_ms"] = whole_ms(*migration.max_pause);
-  if (migration.bandwidth_mib != 0) request["bandwidth_mib"] = migration.bandwidth_mib;
-  if (migration.copy_storage) request["copy_storage"] = true;
-  if (auto overrides = overrides_object(migration.overrides); !overrides.empty())
-    request["overrides"] = std::move(overrides);
-}
-
-Result<core::MigrationOverrides> read_overrides(const json::object& request) {
-  core::MigrationOverrides overrides;
-  const auto* fields = request.if_contains("overrides");
-  if (fields == nullptr) return overrides;
-  if (!fields->is_object()) return failure("overrides is an object");
-  for (const auto& field : fields->get_object())
-    if (const auto fault = read_override(field.key(), field.value(), overrides); !fault.empty())
-      return failure("overrides." + std::string(field.key()) + ": " + fault);
-  return overrides;
+Result<core::MigrationOverrides> read_overrides(const api::MigrateRequest& request) {
+  if (!request.overrides) return core::MigrationOverrides{};
+  const auto known = mapping::Keys<core::MigrationOverrides>().take();
+  for (const auto& field : *request.overrides)
+    if (const std::string key(field.key());
+        std::ranges::count(known, key, &mapping::Field::key) == 0)
+      return failure("overrides." + key + ": is not known; is the agent of another release?");
+  auto read = mapping::read<core::MigrationOverrides>(*request.overrides);
+  if (!read) return failure("overrides: " + read.error().message);
+  using O = core::MigrationOverrides;
+  for (const auto& [member, fault_of] :
+       {std::pair{&O::uri, &remote_uri_fault}, std::pair{&O::data_uri, &data_uri_fault},
+        std::pair{&O::tls_name, &host_name_fault}}) {
+    if (!request.overrides->contains(mapping::key_of(member))) continue;
+    if (const auto fault = fault_of(read.value().*member); !fault.empty())
+      return failure("overrides." + mapping::key_of(member) + ": " + fault);
+  }
+  return read;
 }
 
 }  // namespace wardom::resource

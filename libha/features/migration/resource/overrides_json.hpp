@@ -1,8 +1,7 @@
 // A resource's migration parameters in the request "guest-migrate". Pure.
 #pragma once
 
-#include <boost/json/object.hpp>
-
+#include "libha/api/migrations.hpp"
 #include "libha/core/base/result.hpp"
 #include "libha/core/model/migration.hpp"
 #include "libha/features/migration/resource/parameters.hpp"
@@ -10,9 +9,9 @@
 namespace wardom::resource {
 
 // Only what was given.
-void put_migration(const Migration& migration, boost::json::object& request);
+void put_migration(const Migration& migration, api::MigrateRequest& request);
 
-// The request's field "overrides". Error: which of its fields is wrong.
-Result<core::MigrationOverrides> read_overrides(const boost::json::object& request);
+// Error: which of them is wrong.
+Result<core::MigrationOverrides> read_overrides(const api::MigrateRequest& request);
 
 }  // namespace wardom::resource

@@ -3,5 +3,5 @@ find_package(OpenSSL REQUIRED)
 wardom_layer(tls
   SOURCES certificate_store.cpp certificates.cpp epoch_files.cpp qemu_conf.cpp setup_host.cpp
           setup_run.cpp validity.cpp
-  DEPENDS input json proc wire
+  DEPENDS api input json proc wire
   LIBRARIES OpenSSL::Crypto)

@@ -1,16 +1,12 @@
 #include "libha/features/migration/tls/setup_host.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <utility>
 
-#include "libha/base/json/fields.hpp"
 #include "libha/features/migration/tls/validity.hpp"
 
 namespace wardom::tls {
 namespace {
-
-namespace json = boost::json;
 
 Result<void> may_replace(const CertificateStore& store, const Files& files, bool replaces) {
   const auto name = store.foreign_file(files);
@@ -58,65 +54,64 @@ HostState SetupHost::refresh(wire::TlsEpoch learned) {
   return state;
 }
 
-SetupHost::Reply SetupHost::step(const json::object& request, std::int64_t now) {
-  const auto step = text_of(request, "step");
-  if (step == "switch") return switch_to(number_of<wire::TlsEpoch>(request, "epoch"));
+SetupHost::Reply SetupHost::step(const api::TlsStepRequest& request, std::int64_t now) {
+  const auto step = request.step;
+  if (step == api::TlsStep::switch_) return switch_to(request.epoch);
   const auto opened = CertificateStore::open(settings_.qemu_conf);
   if (!opened) return opened.error();
   const auto& store = opened.value();
   auto files = store.read();
   if (!files) return files.error();
-  if (step == "look") return look(request, store, files.value());
-  if (step == "begin") return begin(request, store, files.value());
-  if (!run_ || run_->id != text_of(request, "run"))
+  if (step == api::TlsStep::look) return look(request, store, files.value());
+  if (step == api::TlsStep::begin) return begin(request, store, files.value());
+  if (!run_ || run_->id != request.run)
     return failure("another tls-setup has begun since, or wardomd was restarted");
-  if (step == "trust") return trust(request, store, std::move(files).value(), now);
-  if (step == "install" && !run_->authority.empty())
+  if (step == api::TlsStep::trust) return trust(request, store, std::move(files).value(), now);
+  if (step == api::TlsStep::install && !run_->authority.empty())
     return install(request, store, std::move(files).value(), now);
-  if (step == "finish" && run_->installed) return finish(store, std::move(files).value(), now);
-  return failure("this step is unknown or out of turn; is wardomctl of another release?");
+  if (step == api::TlsStep::finish && run_->installed)
+    return finish(store, std::move(files).value(), now);
+  return failure("this step is out of turn; is wardomctl of another release?");
 }
 
 // Changes nothing.
-SetupHost::Reply SetupHost::look(const json::object& request, const CertificateStore& store,
+SetupHost::Reply SetupHost::look(const api::TlsStepRequest& request, const CertificateStore& store,
                                  const Files& files) {
   if (!store.conf().verifies)
     return failure(settings_.qemu_conf.string() +
                    " lets QEMU accept a migration from anybody; set migrate_tls_x509_verify = 1 "
                    "there, and restart libvirtd or virtqemud");
-  if (auto allowed = may_replace(store, files, flag_of(request, "replace")); !allowed)
-    return allowed.error();
+  if (auto allowed = may_replace(store, files, request.replace); !allowed) return allowed.error();
   if (const auto why = store.why_unreadable({}); !why.empty())
     return failure(why + "; open it with `chmod o+x`");
-  return json::object{{"epoch", epoch_}, {"directory", store.conf().directory}};
+  return api::TlsStepReply{.epoch = epoch_, .directory = store.conf().directory};
 }
 
-SetupHost::Reply SetupHost::begin(const json::object& request, const CertificateStore& store,
+SetupHost::Reply SetupHost::begin(const api::TlsStepRequest& request, const CertificateStore& store,
                                   const Files& files) {
   auto reply = look(request, store, files);
   if (!reply) return reply;
   auto made = make_key();
   if (!made) return made.error();
-  run_ = Run{text_of(request, "run"), flag_of(request, "replace"), made.value().key};
-  reply.value()["request"] = made.value().request;
-  reply.value()["issuers"] = json::value_from(examine(files, settings_.name).issuers);
+  run_ = Run{request.run, request.replace, made.value().key};
+  reply.value().request = made.value().request;
+  reply.value().issuers = examine(files, settings_.name).issuers;
   return reply;
 }
 
 // Trusts the new CA beside those of "keep", which some host's present certificate needs.
-SetupHost::Reply SetupHost::trust(const json::object& request, const CertificateStore& store,
+SetupHost::Reply SetupHost::trust(const api::TlsStepRequest& request, const CertificateStore& store,
                                   Files files, std::int64_t now) {
-  const auto offered = read_certificates(text_of(request, "authority"));
+  const auto offered = read_certificates(request.authority);
   if (offered.size() != 1) return failure("the request holds no CA");
   const auto& authority = offered.front();
   if (now < authority.not_before || now >= authority.not_after)
     return failure("its clock says " + time_text(now) +
                    ", when the new CA is not valid; set the clocks of all hosts");
-  const auto keep = list_of(request, "keep");
   auto bundle = authority.pem;
   std::size_t count = 1;
   for (const auto& old : read_certificates(files.contains(kCaFile) ? files[kCaFile] : "")) {
-    const bool needed = !old.by_wardom || std::ranges::count(keep, json::value(old.id)) > 0;
+    const bool needed = !old.by_wardom || std::ranges::count(request.keep, old.id) > 0;
     if (!needed || now < old.not_before || now >= old.not_after) continue;
     bundle += old.pem;
     ++count;
@@ -130,14 +125,14 @@ SetupHost::Reply SetupHost::trust(const json::object& request, const Certificate
   files[kCaFile] = bundle;
   if (auto stored = store.write(files); !stored) return stored.error();
   run_->authority = authority.pem;
-  return json::object{{"backup", backup.value()}};
+  return api::TlsStepReply{.backup = backup.value()};
 }
 
-SetupHost::Reply SetupHost::install(const json::object& request, const CertificateStore& store,
-                                    Files files, std::int64_t now) {
+SetupHost::Reply SetupHost::install(const api::TlsStepRequest& request,
+                                    const CertificateStore& store, Files files, std::int64_t now) {
   Files fresh{{kCaFile, run_->authority}};
   for (const auto& pair : kPairFiles) {
-    fresh[pair.certificate] = text_of(request, "certificate");
+    fresh[pair.certificate] = request.certificate;
     fresh[pair.key] = run_->key;
   }
   if (const auto why = why_unusable(examine(fresh, settings_.name), now); !why.empty())
@@ -148,7 +143,7 @@ SetupHost::Reply SetupHost::install(const json::object& request, const Certifica
     for (const char* name : {pair.certificate, pair.key}) files[name] = fresh[name];
   if (auto stored = store.write(files); !stored) return stored.error();
   run_->installed = true;
-  return json::object{};
+  return api::TlsStepReply{};
 }
 
 // Trusts the new CA alone, and verifies what QEMU will find.
@@ -160,13 +155,13 @@ SetupHost::Reply SetupHost::finish(const CertificateStore& store, Files files, s
   run_.reset();
   const auto found = inspect(store);
   if (auto why = why_unusable(found, now); !why.empty()) return failure(std::move(why));
-  return json::object{{"not_after", found.not_after}};
+  return api::TlsStepReply{.not_after = found.not_after};
 }
 
 SetupHost::Reply SetupHost::switch_to(wire::TlsEpoch epoch) {
   epoch_ = std::max(epoch_, epoch);
   if (auto stored = store_epoch(settings_.epoch_files, epoch_); !stored) return stored.error();
-  return json::object{{"epoch", epoch_}, {"configured", settings_.configured}};
+  return api::TlsStepReply{.epoch = epoch_, .configured = settings_.configured};
 }
 
 }  // namespace wardom::tls

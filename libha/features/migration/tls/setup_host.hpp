@@ -2,12 +2,12 @@
 // files. One thread at a time; blocks for as long as the file system does.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <string>
 
+#include "libha/api/migration_tls.hpp"
 #include "libha/core/base/result.hpp"
 #include "libha/features/migration/tls/certificate_store.hpp"
 #include "libha/features/migration/tls/epoch_files.hpp"
@@ -35,18 +35,18 @@ class SetupHost {
   [[nodiscard]] wire::TlsEpoch epoch() const { return epoch_; }
   // Adopts `learned` if that is higher, restores lost copies of the epoch, and reads the files.
   HostState refresh(wire::TlsEpoch learned);
-  // Carries out the request's "step". `now`: seconds since 1970.
-  Result<boost::json::object> step(const boost::json::object& request, std::int64_t now);
+  // `now`: seconds since 1970.
+  Result<api::TlsStepReply> step(const api::TlsStepRequest& request, std::int64_t now);
 
  private:
-  using Reply = Result<boost::json::object>;
+  using Reply = Result<api::TlsStepReply>;
   wire::TlsCertificates inspect(const CertificateStore& store);
-  Reply look(const boost::json::object& request, const CertificateStore& store, const Files& files);
-  Reply begin(const boost::json::object& request, const CertificateStore& store,
+  Reply look(const api::TlsStepRequest& request, const CertificateStore& store, const Files& files);
+  Reply begin(const api::TlsStepRequest& request, const CertificateStore& store,
               const Files& files);
-  Reply trust(const boost::json::object& request, const CertificateStore& store, Files files,
+  Reply trust(const api::TlsStepRequest& request, const CertificateStore& store, Files files,
               std::int64_t now);
-  Reply install(const boost::json::object& request, const CertificateStore& store, Files files,
+  Reply install(const api::TlsStepRequest& request, const CertificateStore& store, Files files,
                 std::int64_t now);
   Reply finish(const CertificateStore& store, Files files, std::int64_t now);
   Reply switch_to(wire::TlsEpoch epoch);

@@ -1,17 +1,14 @@
 #include "libha/features/migration/tls/setup_run.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <cstddef>
 #include <utility>
-
-#include "libha/base/json/fields.hpp"
 
 namespace wardom::tls {
 namespace {
 
-using Object = boost::json::object;
-using Replies = std::vector<Object>;  // in the order of the hosts
+using api::TlsStep;
+using Replies = std::vector<api::TlsStepReply>;  // in the order of the hosts
 
 constexpr const char* kUnchanged = "nothing was changed; correct that and run the command again";
 constexpr const char* kInterrupted =
@@ -20,7 +17,7 @@ constexpr const char* kInterrupted =
 
 // Ends at the first host that fails; `consequence` then follows its error.
 Result<Replies> on_each(const SetupLink& link, const std::vector<HostNames>& hosts,
-                        const std::function<Object(std::size_t)>& request,
+                        const std::function<api::TlsStepRequest(std::size_t)>& request,
                         const char* consequence) {
   Replies replies;
   for (const auto& host : hosts) {
@@ -31,14 +28,13 @@ Result<Replies> on_each(const SetupLink& link, const std::vector<HostNames>& hos
   return replies;
 }
 
-auto same_for_all(Object request) {
+auto same_for_all(api::TlsStepRequest request) {
   return [request = std::move(request)](std::size_t /*host*/) { return request; };
 }
 
 wire::TlsEpoch highest_epoch(const Replies& replies) {
   wire::TlsEpoch highest = 0;
-  for (const auto& reply : replies)
-    highest = std::max(highest, number_of<wire::TlsEpoch>(reply, "epoch"));
+  for (const auto& reply : replies) highest = std::max(highest, reply.epoch);
   return highest;
 }
 
@@ -46,7 +42,7 @@ Result<void> switch_all(const SetupLink& link, const std::vector<HostNames>& hos
                         wire::TlsEpoch present, bool required) {
   const auto epoch = wire::requires_tls(present) == required ? present : present + 1;
   const auto replies =
-      on_each(link, hosts, same_for_all({{"step", "switch"}, {"epoch", epoch}}),
+      on_each(link, hosts, same_for_all({.step = TlsStep::switch_, .epoch = epoch}),
               "if one host has switched, all others follow it by themselves; see `wardomctl "
               "status`, or run the command again");
   if (!replies) return replies.error();
@@ -61,7 +57,7 @@ Result<void> check_hosts(const SetupLink& link, const SetupWishes& wishes) {
   std::string errors;
   Replies replies;
   for (const auto& host : wishes.hosts) {
-    if (auto reply = link.ask(host.name, {{"step", "look"}, {"replace", wishes.replace}}))
+    if (auto reply = link.ask(host.name, {.step = TlsStep::look, .replace = wishes.replace}))
       replies.push_back(std::move(reply).value());
     else
       errors += host.name + ": " + reply.error().message + "\n";
@@ -74,10 +70,10 @@ Result<void> check_hosts(const SetupLink& link, const SetupWishes& wishes) {
   return success();
 }
 
-boost::json::array issuers_in_use(const Replies& begun) {
-  boost::json::array all;
+std::vector<wire::AuthorityId> issuers_in_use(const Replies& begun) {
+  std::vector<wire::AuthorityId> all;
   for (const auto& reply : begun)
-    for (const auto& id : list_of(reply, "issuers"))
+    for (const auto& id : reply.issuers)
       if (std::ranges::count(all, id) == 0) all.push_back(id);
   return all;
 }
@@ -95,35 +91,36 @@ Result<std::vector<HostSetUp>> set_up(const SetupLink& link, const SetupWishes& 
 
   link.progress("2/6 making a key on each host, and signing it by a new CA");
   const auto begun = on_each(
-      link, hosts, same_for_all({{"step", "begin"}, {"run", run}, {"replace", wishes.replace}}),
+      link, hosts, same_for_all({.step = TlsStep::begin, .run = run, .replace = wishes.replace}),
       kUnchanged);
   if (!begun) return begun.error();
   std::vector<std::string> certificates;
   for (std::size_t i = 0; i < hosts.size(); ++i) {
-    auto issued = authority.issue(text_of(begun.value()[i], "request"), hosts[i]);
+    auto issued = authority.issue(begun.value()[i].request, hosts[i]);
     if (!issued) return issued.error();
     certificates.push_back(std::move(issued).value());
   }
 
   link.progress("3/6 adding the CA to those that the hosts trust");
   const auto trusted = on_each(link, hosts,
-                               same_for_all({{"step", "trust"},
-                                             {"run", run},
-                                             {"authority", authority.certificate()},
-                                             {"keep", issuers_in_use(begun.value())}}),
+                               same_for_all({.step = TlsStep::trust,
+                                             .run = run,
+                                             .authority = authority.certificate(),
+                                             .keep = issuers_in_use(begun.value())}),
                                kInterrupted);
   if (!trusted) return trusted.error();
 
   link.progress("4/6 installing the certificates");
   const auto install = [&](std::size_t i) {
-    return Object{{"step", "install"}, {"run", run}, {"certificate", certificates[i]}};
+    return api::TlsStepRequest{
+        .step = TlsStep::install, .run = run, .certificate = certificates[i]};
   };
   if (auto installed = on_each(link, hosts, install, kInterrupted); !installed)
     return installed.error();
 
   link.progress("5/6 removing older CAs, and verifying the files");
   const auto finished =
-      on_each(link, hosts, same_for_all({{"step", "finish"}, {"run", run}}), kInterrupted);
+      on_each(link, hosts, same_for_all({.step = TlsStep::finish, .run = run}), kInterrupted);
   if (!finished) return finished.error();
 
   link.progress("6/6 requiring encryption");
@@ -132,19 +129,18 @@ Result<std::vector<HostSetUp>> set_up(const SetupLink& link, const SetupWishes& 
   std::vector<HostSetUp> result;
   result.reserve(hosts.size());
   for (std::size_t i = 0; i < hosts.size(); ++i)
-    result.push_back({hosts[i].name, text_of(begun.value()[i], "directory"),
-                      text_of(trusted.value()[i], "backup"),
-                      number_of<std::int64_t>(finished.value()[i], "not_after")});
+    result.push_back({hosts[i].name, begun.value()[i].directory, trusted.value()[i].backup,
+                      finished.value()[i].not_after});
   return result;
 }
 
 Result<void> disable(const SetupLink& link, const std::vector<HostNames>& hosts) {
   // No epoch is lower than 0, so this only asks.
   const auto present =
-      on_each(link, hosts, same_for_all({{"step", "switch"}, {"epoch", 0}}), kUnchanged);
+      on_each(link, hosts, same_for_all({.step = TlsStep::switch_, .epoch = 0}), kUnchanged);
   if (!present) return present.error();
   for (std::size_t i = 0; i < hosts.size(); ++i)
-    if (flag_of(present.value()[i], "configured"))
+    if (present.value()[i].configured)
       return failure("wardom.toml of " + hosts[i].name +
                      " has `tls = true` in [migration]; remove that on every host and restart "
                      "wardomd there, then run the command again");

@@ -3,13 +3,13 @@
 // still can, wherever a run stops.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <chrono>
 #include <cstdint>
 #include <functional>
 #include <string>
 #include <vector>
 
+#include "libha/api/migration_tls.hpp"
 #include "libha/core/base/result.hpp"
 #include "libha/features/migration/tls/certificates.hpp"
 
@@ -17,8 +17,7 @@ namespace wardom::tls {
 
 struct SetupLink {
   // Has SetupHost::step of that host carry the request out.
-  std::function<Result<boost::json::object>(const std::string& host, const boost::json::object&)>
-      ask;
+  std::function<Result<api::TlsStepReply>(const std::string& host, const api::TlsStepRequest&)> ask;
   std::function<void(const std::string& line)> progress;
 };
 

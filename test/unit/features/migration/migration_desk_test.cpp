@@ -13,7 +13,6 @@
 #include <variant>
 #include <vector>
 
-#include "libha/base/json/fields.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/features/balance/balance_desk.hpp"
 #include "libha/features/balance/balance_views.hpp"
@@ -30,6 +29,15 @@ namespace {
 namespace json = boost::json;
 using Kind = core::MigrationEvent::Kind;
 using Catch::Contains;
+
+// As wardomd serves a line.
+template <class Part, class Typed>
+void serve_with(Part& part, void (Part::*method)(const Call<Typed>&), const json::object& line,
+                const control::Answer& answer) {
+  const auto request = mapping::read<typename Typed::Request>(line);
+  if (!request) return answer(api::error_reply(kUsage, request.error()));
+  (part.*method)({request.value(), line, answer});
+}
 
 struct MigrationRig final : RelayLink {
   static constexpr HostId kSource{1};
@@ -116,7 +124,7 @@ struct MigrationRig final : RelayLink {
     fields.emplace("guest", guest.name);
     fields.emplace("to", "n2");
     fields.emplace("by", "ada");
-    parts->desk.migrate(fields, into(reply));
+    serve_with(parts->desk, &MigrationDesk::migrate, fields, into(reply));
     if (!inputs.empty()) order = std::get<core::MigrateGuest>(std::exchange(inputs, {}).at(0));
   }
   // As the loop does: the event, the reply, the tick.
@@ -140,12 +148,12 @@ struct MigrationRig final : RelayLink {
   }
   template <class Method>
   json::value find(Method method, const json::object& request) {
-    (parts->finder.*method)(request, into(found));
+    serve_with(parts->finder, method, request, into(found));
     settle();
     return found;
   }
 
-  [[nodiscard]] std::string error() const { return text_of(reply.as_object(), "error"); }
+  [[nodiscard]] std::string error() const { return api::error_in(reply).error; }
   [[nodiscard]] const json::value& result(const char* key) const {
     return reply.at("result").at(key);
   }
@@ -181,9 +189,9 @@ struct MigrationRig final : RelayLink {
       [this](core::Input input) { inputs.push_back(std::move(input)); }};
   Relay relay{*this, [this](const json::object& request, const control::Answer& answer) {
                 if (request.at("do") == "migration-records")
-                  parts->finder.records(request, answer);
+                  serve_with(parts->finder, &MigrationFinder::records, request, answer);
                 else
-                  parts->desk.cancel(request, answer);
+                  serve_with(parts->desk, &MigrationDesk::cancel, request, answer);
               }};
   std::optional<Migrations> parts;
 };
@@ -220,10 +228,10 @@ struct LargeDomainLink final : RelayLink {
     while (!asked.empty())
       for (const auto& one : std::exchange(asked, {}))
         for (const auto& to : one.to) {
-          const auto request = json::parse(one.json).as_object();
+          const auto request = mapping::parse<api::MigrationPageRequest>(one.json).value();
           json::array page;
-          for (auto newer = count_of(request, "older_than_newest").value_or(0);
-               newer < request.at("last").as_int64(); ++newer, ++records_sent)
+          for (auto newer = request.older_than_newest.value_or(0); newer < request.last;
+               ++newer, ++records_sent)
             page.push_back(history::to_json(ended_record(asked_at(to.host, newer), name(to.host))));
           relay.on_reply({to.host, HostId{1}, one.run, one.number,
                           serialize(control::reply_with(json::object{{"migrations", page}}))});
@@ -247,7 +255,7 @@ TEST_CASE("applied_move_is_recorded_with_its_reason_and_told_for_an_hour") {
   rig.restart();
   boost::asio::io_context io;
   BalanceDesk balance(io, rig.parts->sight, rig.parts->finder, rig.parts->tracker);
-  balance.status({}, MigrationRig::into(rig.reply));
+  balance.status({{}, {}, MigrationRig::into(rig.reply)}, std::nullopt);
   rig.settle();
   REQUIRE(rig.result("moved").as_array().size() == 1);
   CHECK(rig.result("moved").at(0).at("reason") == "n1 is crowded");
@@ -292,9 +300,10 @@ TEST_CASE("plans_are_made_off_the_loop_and_few_at_a_time") {
   BalanceDesk balance(io, rig.parts->sight, rig.parts->finder, rig.parts->tracker);
   std::vector<json::value> replies;
   const auto keep = [&](json::value reply) { replies.push_back(std::move(reply)); };
-  balance.plan({{"eagerness", 6}}, keep);
-  balance.plan({{"goal", "even"}}, keep);
-  for (std::size_t i = 0; i <= kMaxPendingPlans; ++i) balance.plan({{"goal", "pack"}}, keep);
+  serve_with(balance, &BalanceDesk::plan, {{"eagerness", 6}}, keep);
+  serve_with(balance, &BalanceDesk::plan, {{"goal", "even"}}, keep);
+  for (std::size_t i = 0; i <= kMaxPendingPlans; ++i)
+    serve_with(balance, &BalanceDesk::plan, {{"goal", "pack"}}, keep);
   REQUIRE(replies.size() == 3);
   CHECK(replies[0].at("exit") == kUsage);
   CHECK(replies[1].at("exit") == kUsage);
@@ -302,7 +311,7 @@ TEST_CASE("plans_are_made_off_the_loop_and_few_at_a_time") {
   while (replies.size() < 3 + kMaxPendingPlans)
     REQUIRE(io.run_one_for(std::chrono::seconds{60}) == 1);
   CHECK(replies.back().at("result").at("goal") == "pack");
-  balance.plan({}, keep);
+  serve_with(balance, &BalanceDesk::plan, {}, keep);
   REQUIRE(io.run_one_for(std::chrono::seconds{60}) == 1);
   CHECK(replies.back().at("result").at("goal") == "spread");
 }
@@ -545,7 +554,8 @@ TEST_CASE("migration_at_level_1_is_done_with_a_warning_about_its_probe") {
 TEST_CASE("target_tells_what_it_finds_of_a_guest") {
   MigrationRig rig;
   const auto found = [&](GuestId guest) {
-    rig.parts->verifier.probe({{"guest", to_uuid(guest)}}, MigrationRig::into(rig.reply));
+    serve_with(rig.parts->verifier, &MigrationVerifier::probe, {{"guest", to_uuid(guest)}},
+               MigrationRig::into(rig.reply));
     return rig.result("found");
   };
   CHECK(found(GuestId{}) == "gone");
@@ -569,7 +579,7 @@ TEST_CASE("cancellation_is_answered_with_the_outcome") {
   }
   SECTION("too late") {
     rig.happens(Kind::done);
-    CHECK_THAT(text_of(rig.found.as_object(), "error"), Contains("has switched to n2"));
+    CHECK_THAT(api::error_in(rig.found).error, Contains("has switched to n2"));
     CHECK(rig.result("done") == true);
   }
 }
@@ -581,7 +591,8 @@ TEST_CASE("client_that_gives_an_id_waits_in_turns") {
   rig.settle();
   CHECK(rig.reply.at("ok") == true);
   CHECK(rig.result("state") == "running");
-  rig.parts->desk.wait({{"id", "0123456789ab"}}, MigrationRig::into(rig.reply));
+  serve_with(rig.parts->desk, &MigrationDesk::wait, {{"id", "0123456789ab"}},
+             MigrationRig::into(rig.reply));
   CHECK(rig.reply.is_null());
   rig.happens(Kind::done);
   CHECK(rig.result("done") == true);
@@ -604,8 +615,8 @@ TEST_CASE("copy_of_a_record_counts_only_until_its_source_is_asked") {
   record["id"] = "0123456789ab";
   const auto take = [&](const char* from) {
     record["from"] = from;
-    rig.parts->tracker.take_copy({{"record", record}, {kFromHost, "n2"}},
-                                 MigrationRig::into(rig.found));
+    serve_with(rig.parts->tracker, &MigrationTracker::take_copy,
+               {{"record", record}, {"from_host", "n2"}}, MigrationRig::into(rig.found));
     return rig.found.at("ok").as_bool();
   };
   CHECK_FALSE(take("n1"));
@@ -637,9 +648,11 @@ TEST_CASE("list_of_128_hosts_has_the_newest_and_fetches_few_more") {
       CAPTURE(spread, last);
       LargeDomainLink link;
       std::optional<MigrationFinder> finder;
-      Relay relay(link, [&](const auto& asked, const auto& to) { finder->records(asked, to); });
+      Relay relay(link, [&](const auto& asked, const auto& to) {
+        serve_with(*finder, &MigrationFinder::records, asked, to);
+      });
       finder.emplace(rig.parts->sight, relay, rig.parts->tracker);
-      finder->list({{"last", last}}, MigrationRig::into(rig.reply));
+      serve_with(*finder, &MigrationFinder::list, {{"last", last}}, MigrationRig::into(rig.reply));
       link.answer_all(relay, [&](HostId host, std::int64_t newer) {
         const std::int64_t nth = host.value - 2;
         return kNewest - (spread ? newer * 127 + nth : nth * 1000 + newer);
@@ -657,9 +670,9 @@ TEST_CASE("host_leaves_out_the_migrations_that_it_has_sent_already") {
   MigrationRig rig;
   rig.begin();
   for (std::int64_t at = 1; at <= 9; ++at)
-    rig.parts->tracker.take_copy(
-        {{"record", history::to_json(ended_record(at, "n2"))}, {kFromHost, "n2"}},
-        MigrationRig::into(rig.found));
+    serve_with(rig.parts->tracker, &MigrationTracker::take_copy,
+               {{"record", history::to_json(ended_record(at, "n2"))}, {"from_host", "n2"}},
+               MigrationRig::into(rig.found));
   rig.find(&MigrationFinder::records, {{"last", 5}, {"older_than_newest", 3}});
   const auto& page = rig.found.at("result").at("migrations").as_array();
   REQUIRE(page.size() == 2);

@@ -129,7 +129,7 @@ TEST_CASE("post_copy_with_a_known_fault_needs_the_risk_accepted") {
 TEST_CASE("a_refused_plan_has_every_key_and_null_for_what_is_unknown") {
   MigrationPlan plan{"g", "n1"};
   plan.refuse({"paused", "it is paused \xff", ""});
-  const auto shown = to_json(plan);
+  const auto shown = mapping::write(dry_run_of(plan));
   CHECK(shown.at("possible") == false);
   for (const char* key :
        {"to", "mode", "estimate_s", "estimate_unsure", "converges", "link", "encrypted"})

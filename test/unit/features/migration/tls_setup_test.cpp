@@ -83,12 +83,12 @@ struct Domain {
 
   SetupLink link() {
     return {[this](const std::string& host,
-                   const boost::json::object& request) -> Result<boost::json::object> {
-              if (delivers && !delivers(host, std::string(request.at("step").as_string())))
+                   const api::TlsStepRequest& request) -> Result<api::TlsStepReply> {
+              if (delivers && !delivers(host, mapping::word_of(request.step)))
                 return failure("is down");
               auto reply = hosts.at(host).step(request, kNow + clock_error[host]);
-              sent += boost::json::serialize(request);
-              if (reply) sent += boost::json::serialize(reply.value());
+              sent += boost::json::serialize(mapping::write(request));
+              if (reply) sent += boost::json::serialize(mapping::write(reply.value()));
               return reply;
             },
             [](const std::string& /*line*/) {}};
