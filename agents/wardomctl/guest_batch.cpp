@@ -9,7 +9,7 @@
 #include <tuple>
 #include <utility>
 
-#include "agents/wardomctl/command.hpp"
+#include "libha/api/guest_commands.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -82,9 +82,7 @@ ChosenGuests choose_guests(const std::string& socket, const GuestChoice& choice,
 control::Answer ask_about(const std::string& socket, const ChosenGuest& guest,
                           const GuestAction& action, bool alone) {
   using std::chrono::steady_clock;
-  auto request = action.request;
-  request["guest"] = guest.id;
-  if (!alone) request["one_of_several"] = true;
+  const auto request = mapping::overlaid(action.request, api::GuestRequest{guest.id, !alone});
   const auto began = steady_clock::now();
   for (bool mentioned = false;;) {
     auto answer = action.send ? action.send(request) : ask(socket, request, action.timeout);
@@ -110,12 +108,9 @@ class BatchReport {
         answered && action_.exit_code ? action_.exit_code(answer.result) : answer.exit_code;
     if (code != kDone) exit_code_ = exit_code_ == kDone || exit_code_ == code ? code : kFailed;
     if (as_json_ && !alone_)
-      list_.push_back(
-          json::object{{"guest", guest.name},
-                       {"ok", code == kDone},
-                       {"exit", code},
-                       {"result", answer.result},
-                       {"error", answered ? json::value() : json::value(answer.error)}});
+      list_.push_back(mapping::write(BatchEntry<json::value>{
+          guest.name, code == kDone, code, std::variant<json::value>(answer.result),
+          answered ? std::nullopt : std::optional(answer.error)}));
     else if (!answered)
       fail(code, alone_ ? answer.error : "guest " + guest.name + ": " + answer.error);
     else if (!as_json_)
@@ -168,8 +163,7 @@ void warn_of_admission(const json::value& result) {
                      printable(done->admission->why + "; " + done->admission->fix) + "\n";
 }
 
-CLI::Option* add_guest_choice(CLI::App& command, GuestChoice& choice, const std::string& all_help) {
-  add_json_flag(command, choice.as_json);
+CLI::Option* add_guest_names(CLI::App& command, GuestChoice& choice, const std::string& all_help) {
   command.add_flag("--all", choice.all, all_help);
   return command.add_option("GUEST", choice.names, "Guests, by their names in libvirt or by UUID");
 }

@@ -6,9 +6,12 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
+#include "agents/wardomctl/command.hpp"
 #include "libha/base/text/table.hpp"
 #include "libha/control/client/client.hpp"
 
@@ -37,7 +40,7 @@ enum class AllGuests : std::uint8_t {
 };
 
 struct GuestAction {
-  boost::json::object request;  // without the guest
+  boost::json::object request;  // gets the guest, as api::GuestRequest has it
   std::function<std::string(const std::string& guest, const boost::json::value& result,
                             const Paint& paint)>
       print;
@@ -53,8 +56,25 @@ struct GuestAction {
   std::function<control::Answer(const boost::json::object& request)> send{};
 };
 
-// Adds GUEST..., --all and --json. Returns the first.
-CLI::Option* add_guest_choice(CLI::App& command, GuestChoice& choice, const std::string& all_help);
+// An item of the list that --json prints for several guests.
+template <class... Reply>
+struct BatchEntry {
+  std::string guest{};
+  bool ok{false};
+  int exit{kDone};
+  std::optional<std::variant<Reply...>> result{};
+  std::optional<std::string> error{};
+  BOOST_DESCRIBE_CLASS(BatchEntry, (), (guest, ok, exit, result, error), (), ())
+};
+
+// Adds GUEST... and --all. Returns the first.
+CLI::Option* add_guest_names(CLI::App& command, GuestChoice& choice, const std::string& all_help);
+// The same and --json, for for_each_guest(). `Reply`: each type that one guest's result may have.
+template <class... Reply>
+CLI::Option* add_guest_choice(CLI::App& command, GuestChoice& choice, const std::string& all_help) {
+  add_json_flag<Reply..., std::vector<BatchEntry<Reply...>>>(command, choice.as_json);
+  return add_guest_names(command, choice, all_help);
+}
 
 // Prints each result, and returns the exit code: that of the guests that have failed, or 1 if
 // theirs differ. With --json one named guest's result stands alone; otherwise there is a list.

@@ -25,37 +25,36 @@ struct GuestCheckOptions {
   std::vector<std::string> waive;
 };
 
-std::string print_findings(const json::array& findings, const std::string& label,
+std::string print_findings(const std::vector<api::GuestFinding>& findings, const std::string& label,
                            const Paint& paint) {
   std::string out;
   for (const auto& one : findings) {
-    out += label + "  " + field_text(one, "id") + ": " + field_text(one, "why") + "\n";
-    if (const auto fix = field_text(one, "fix"); !fix.empty())
+    out += label + "  " + printable(one.id) + ": " + printable(one.why) + "\n";
+    if (const auto fix = printable(one.fix); !fix.empty())
       out += paint(Colour::strong, "     do") + "  " + fix + "\n";
   }
   return out;
 }
 
-int check_exit_code(const json::value& result) {
-  return field_list(result, "refusals").empty() ? kDone : kRefused;
+int check_exit_code(const api::GuestReport& result) {
+  return result.refusals.empty() ? kDone : kRefused;
 }
 
-std::string check_text(const json::value& result, const Paint& paint) {
-  const auto& refusals = field_list(result, "refusals");
-  auto out = "guest " + field_text(result, "guest") + " would be " +
+std::string check_text(const api::GuestReport& result, const Paint& paint) {
+  const auto& refusals = result.refusals;
+  auto out = "guest " + printable(result.guest) + " would be " +
              (refusals.empty() ? paint(Colour::good, "accepted")
                                : paint(Colour::bad, "refused") +
                                      "; correct each, or accept it with --waive NAME") +
              "\n" + print_findings(refusals, paint(Colour::bad, "refused"), paint) +
-             print_remarks(result, paint);
-  for (const auto& one : field_list(result, "needs"))
-    if (one.is_string()) out += "  needs  " + printable(one.get_string()) + "\n";
+             print_remarks(result.remarks, paint);
+  for (const auto& one : result.needs) out += "  needs  " + printable(one) + "\n";
   return out;
 }
 
-int print_check(const json::value& result, bool as_json) {
+int print_check(const api::GuestReport& result, bool as_json) {
   if (as_json)
-    std::cout << result << "\n";
+    std::cout << mapping::write(result) << "\n";
   else
     std::cout << check_text(result, Paint(stdout_takes_colours()));
   return check_exit_code(result);
@@ -105,27 +104,31 @@ int check_guest(const GuestCheckOptions& options, const std::string& socket) {
   if (!options.xml_file.empty()) return check_xml_file(options);
   if (options.guests.names.empty() && !options.guests.all)
     return fail(kUsage, "guest check: name a guest, or give --all or --xml FILE");
-  GuestAction action{{{"do", "guest-check"}, {"waive", json::value_from(options.waive)}},
+  GuestAction action{api::request_of<api::CheckGuest>({{}, options.waive, options.on}),
                      [](const std::string&, const json::value& result, const Paint& paint) {
-                       return check_text(result, paint);
+                       const auto report = api::reply_in<api::CheckGuest>(result);
+                       return report ? check_text(report.value(), paint) : std::string();
                      }};
-  if (!options.on.empty()) action.request["on"] = options.on;
   action.all = AllGuests::every;
-  action.exit_code = check_exit_code;
+  action.exit_code = [](const json::value& result) {
+    const auto report = api::reply_in<api::CheckGuest>(result);
+    return report ? check_exit_code(report.value()) : fail(kFailed, report.error().message);
+  };
   return for_each_guest(socket, options.guests, action);
 }
 
 }  // namespace
 
-std::string print_remarks(const json::value& result, const Paint& paint) {
-  return print_findings(field_list(result, "remarks"), paint(Colour::warning, " remark"), paint);
+std::string print_remarks(const std::vector<api::GuestFinding>& remarks, const Paint& paint) {
+  return print_findings(remarks, paint(Colour::warning, " remark"), paint);
 }
 
 void add_guest_check(CLI::App& guest, const std::string& socket, int& exit_code) {
   const auto options = std::make_shared<GuestCheckOptions>();
   auto* check =
       guest.add_subcommand("check", "Check whether guests can be protected; changes nothing");
-  auto* name = add_guest_choice(*check, options->guests, "Every guest of every host");
+  auto* name =
+      add_guest_choice<api::GuestReport>(*check, options->guests, "Every guest of every host");
   auto* on = check->add_option("--on", options->on, "By the definition on this host");
   auto* xml = check
                   ->add_option("--xml", options->xml_file,

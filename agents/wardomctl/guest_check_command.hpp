@@ -2,16 +2,16 @@
 #pragma once
 
 #include <CLI/CLI.hpp>
-#include <boost/json/value.hpp>
 #include <string>
+#include <vector>
 
+#include "libha/api/guest_commands.hpp"
 #include "libha/base/text/table.hpp"
 
 namespace wardom::ctl {
 
 void add_guest_check(CLI::App& guest, const std::string& socket, int& exit_code);
 
-// The "remarks" of a result, for people.
-std::string print_remarks(const boost::json::value& result, const Paint& paint);
+std::string print_remarks(const std::vector<api::GuestFinding>& remarks, const Paint& paint);
 
 }  // namespace wardom::ctl

@@ -18,6 +18,7 @@
 #include "agents/wardomctl/rules_commands.hpp"
 #include "agents/wardomctl/setting_options.hpp"
 #include "libha/admin/remote/transport.hpp"
+#include "libha/api/guest_commands.hpp"
 #include "libha/config/values.hpp"
 
 namespace wardom::ctl {
@@ -53,10 +54,11 @@ class GuestSubcommands {
   GuestSubcommands(CLI::App& guest, const std::string& socket, int& exit_code)
       : guest_(guest), socket_(socket), exit_code_(exit_code) {}
 
+  template <class Reply>
   Made add(const char* name, const char* help, const char* all_help, Run run) {
     const auto options = std::make_shared<GuestOptions>();
     auto* command = guest_.add_subcommand(name, help);
-    add_guest_choice(*command, options->guests, all_help);
+    add_guest_choice<Reply>(*command, options->guests, all_help);
     command->callback([options, command, run, &socket = socket_, &exit_code = exit_code_] {
       exit_code = run(socket, *command, *options);
     });
@@ -83,32 +85,39 @@ std::optional<std::chrono::milliseconds> timeout_of(const CLI::App& command,
   return std::nullopt;
 }
 
+// The change has been made, even if its result cannot be read.
+template <class Reply>
+Reply result_of_change(const json::value& result) {
+  return mapping::if_read(mapping::read<Reply>(result)).value_or(Reply{});
+}
+
 // "guest g1 STATE", with what the daemon adds.
 std::string state_line(const std::string& guest, const std::string& state,
                        const json::value& result) {
-  const auto how = field_text(result, "how");
-  const auto warning = field_text(result, "warning");
+  const auto changed = result_of_change<api::GuestChanged>(result);
+  const auto how = printable(changed.how.value_or(""));
+  const auto warning = printable(changed.warning);
   return "guest " + guest + " " + state + (how.empty() ? "" : ": " + how) + "\n" +
          (warning.empty() ? "" : "warning: " + warning + "\n");
 }
 
-// What a change of a guest leads to: the daemon's own words, or a plain confirmation.
-GuestAction change_of_guest(json::object request, const char* done) {
-  request["by"] = who();
-  return {std::move(request),
+// Keys without a form of their own are printed as they are.
+std::string print_guest_change(json::value result, const Paint& paint) {
+  auto changed = result_of_change<api::GuestChanged>(result);
+  changed.how.reset();
+  changed.warning.clear();
+  if (auto* fields = result.if_object())
+    for (const auto& own : mapping::write_object(changed)) fields->stable_erase(own.key());
+  return (changed.dropped.empty() ? "" : "dropped: " + rules_line(changed.dropped) + "\n") +
+         print_plain(result, paint) + print_remarks(changed.remarks, paint);
+}
+
+template <class Command>
+GuestAction change_of_guest(const typename Command::Request& request, const json::object& settings,
+                            const char* done) {
+  return {mapping::overlaid(api::request_of<Command>(request, who()), settings),
           [done](const std::string& guest, const json::value& result, const Paint& paint) {
-            auto plain = result;
-            std::string dropped;
-            if (auto* fields = plain.if_object()) {
-              if (const auto* rules = fields->if_contains("dropped"))
-                dropped = "dropped: " + rules_line(rules->as_object()) + "\n";
-              fields->erase("dropped");
-              fields->erase("remarks");
-              fields->erase("done");
-              fields->erase("admission");
-            }
-            return "guest " + guest + " is " + done + "\n" + dropped + print_plain(plain, paint) +
-                   print_remarks(result, paint);
+            return "guest " + guest + " is " + done + "\n" + print_guest_change(result, paint);
           }};
 }
 
@@ -129,7 +138,7 @@ std::string print_unprotected(const api::UnprotectedGuests& found, const Paint& 
 
 int show_guests(const std::string& socket, const CLI::App& /*command*/, GuestOptions& options) {
   const bool alone = options.guests.names.size() == 1;
-  GuestAction action{{{"do", "guest-show"}},
+  GuestAction action{api::request_of<api::ShowGuest>({}),
                      [alone](const std::string&, const json::value& result, const Paint& paint) {
                        return print_details(result, paint) + (alone ? "" : "\n");
                      }};
@@ -143,15 +152,12 @@ int protect_guests(const std::string& socket, const CLI::App& /*command*/, Guest
     options.guests.names.push_back(std::move(options.waived.back()));
     options.waived.pop_back();
   }
-  json::object request{{"do", "guest-protect"}, {"waive", json::value_from(options.waived)}};
-  if (!options.on.empty()) request["on"] = options.on;
-  if (!options.disks_on.empty()) {
-    request["on"] = options.disks_on;
-    request["disks_on"] = options.disks_on;
-  }
-  if (options.guests.all) request["one_of_all"] = true;
-  request.insert(options.settings.begin(), options.settings.end());
-  auto action = change_of_guest(std::move(request), "protected");
+  api::ProtectRequest request;
+  request.waive = options.waived;
+  request.on = options.disks_on.empty() ? options.on : options.disks_on;
+  request.disks_on = options.disks_on;
+  request.one_of_all = options.guests.all;
+  auto action = change_of_guest<api::ProtectGuest>(request, options.settings, "protected");
   action.all = AllGuests::unprotected;
   if (!options.guests.all)
     action.send = protect_minding_rules(
@@ -160,11 +166,8 @@ int protect_guests(const std::string& socket, const CLI::App& /*command*/, Guest
 }
 
 int set_guests(const std::string& socket, const CLI::App& /*command*/, GuestOptions& options) {
-  json::object request{{"do", "guest-set"}};
-  request.insert(options.settings.begin(), options.settings.end());
-  const bool changes = request.size() > 1;
-  auto action = change_of_guest(std::move(request), "set");
-  if (!changes)
+  auto action = change_of_guest<api::SetGuest>({}, options.settings, "set");
+  if (options.settings.empty())
     action.print = [](const std::string& guest, const json::value&, const Paint&) {
       return "guest " + guest +
              ": nothing was changed; give --priority, --isolation, --on-crash, --on-io-error, "
@@ -175,7 +178,7 @@ int set_guests(const std::string& socket, const CLI::App& /*command*/, GuestOpti
 
 int unprotect_guests(const std::string& socket, const CLI::App& /*command*/,
                      GuestOptions& options) {
-  auto action = change_of_guest({{"do", "guest-unprotect"}}, "no longer protected");
+  auto action = change_of_guest<api::UnprotectGuest>({}, {}, "no longer protected");
   action.all = AllGuests::wardoms;
   return for_each_guest(socket, options.guests, action);
 }
@@ -184,15 +187,14 @@ int unprotect_guests(const std::string& socket, const CLI::App& /*command*/,
 int start_guests(const std::string& socket, const CLI::App& command, GuestOptions& options) {
   const auto time = timeout_of(command, options, std::chrono::hours{1});
   if (!time) return kUsage;
-  GuestAction action{{{"do", command.get_name() == "retry" ? "guest-retry" : "guest-power-on"},
-                      {"patience_ms", time->count()},
-                      {"by", who()}},
-                     [](const std::string& guest, const json::value& result, const Paint&) {
-                       const auto host = field_text(result, "host");
-                       return state_line(guest, host.empty() ? "stays off" : "runs on " + host,
-                                         result);
-                     }};
-  if (!options.on.empty()) action.request["on"] = options.on;
+  const api::GuestPowerRequest request{{.patience_ms = time}, options.on};
+  GuestAction action{
+      command.get_name() == "retry" ? api::request_of<api::RetryGuest>(request, who())
+                                    : api::request_of<api::PowerOnGuest>(request, who()),
+      [](const std::string& guest, const json::value& result, const Paint&) {
+        const auto host = result_of_change<api::GuestStarted>(result).host;
+        return state_line(guest, host ? "runs on " + printable(*host) : "stays off", result);
+      }};
   action.all = AllGuests::wardoms;
   action.timeout = *time + kTimeForTheAnswer;
   action.waits = *time;
@@ -205,10 +207,8 @@ int stop_guests(const std::string& socket, const CLI::App& command, GuestOptions
   const auto time = timeout_of(command, options, std::chrono::minutes{50});
   if (!time) return kUsage;
   const auto shutdown = options.force ? std::chrono::milliseconds{0} : *time;
-  GuestAction action{{{"do", "guest-power-off"},
-                      {"shutdown_ms", shutdown.count()},
-                      {"patience_ms", (shutdown + kAfterShutdown).count()},
-                      {"by", who()}},
+  const api::GuestPowerRequest request{{.patience_ms = shutdown + kAfterShutdown}, {}, shutdown};
+  GuestAction action{api::request_of<api::PowerOffGuest>(request, who()),
                      [](const std::string& guest, const json::value& result, const Paint&) {
                        return state_line(guest, "is off", result);
                      }};
@@ -225,8 +225,9 @@ CLI::Option* add_timeout(const GuestSubcommands::Made& made, const char* usual, 
 }
 
 void add_protection_commands(GuestSubcommands& commands) {
-  const auto protect = commands.add("protect", "Let Wardom restart guests when their host dies",
-                                    "Every guest that is not protected yet", protect_guests);
+  const auto protect =
+      commands.add<api::GuestChanged>("protect", "Let Wardom restart guests when their host dies",
+                                      "Every guest that is not protected yet", protect_guests);
   protect.command.add_option("--on", protect.options.on, "By the definition on this host");
   protect.command
       .add_option("--disks-on", protect.options.disks_on,
@@ -243,27 +244,28 @@ void add_protection_commands(GuestSubcommands& commands) {
                              "refusal gives it; may be repeated");
   add_setting_options(protect.command, protect.options.settings);
 
-  const auto set = commands.add("set", "Change protected guests' priority and rules",
-                                "Every protected guest", set_guests);
+  const auto set = commands.add<api::GuestChanged>(
+      "set", "Change protected guests' priority and rules", "Every protected guest", set_guests);
   add_setting_options(set.command, set.options.settings);
 
-  commands.add("unprotect", "Stop protecting guests; they keep running",
-               "Every guest that Wardom manages", unprotect_guests);
+  commands.add<api::GuestChanged>("unprotect", "Stop protecting guests; they keep running",
+                                  "Every guest that Wardom manages", unprotect_guests);
 }
 
 void add_power_commands(GuestSubcommands& commands) {
   constexpr const char* kAll = "Every guest that Wardom manages";
   for (const auto& made :
-       {commands.add("start", "Start protected guests that are off", kAll, start_guests),
-        commands.add("retry", "Try again to start guests that failed to start", kAll,
-                     start_guests)}) {
+       {commands.add<api::GuestStarted>("start", "Start protected guests that are off", kAll,
+                                        start_guests),
+        commands.add<api::GuestStarted>("retry", "Try again to start guests that failed to start",
+                                        kAll, start_guests)}) {
     made.command.add_option("--on", made.options.on,
                             "The host; default: the one that has the guest, or else the best one");
     add_timeout(made, "5m", "How long to wait, also for the proof that its last host is dead");
   }
 
-  const auto stop =
-      commands.add("stop", "Shut protected guests down; they stay off", kAll, stop_guests);
+  const auto stop = commands.add<api::Done>("stop", "Shut protected guests down; they stay off",
+                                            kAll, stop_guests);
   auto* timeout = add_timeout(stop, "2m", "It is killed if it has not shut down by then");
   stop.command.add_flag("--force", stop.options.force, "Kill it at once")->excludes(timeout);
 }
@@ -276,18 +278,19 @@ void add_guest_commands(CLI::App& app, const std::string& socket, int& exit_code
 
   const auto as_json = std::make_shared<bool>(false);
   auto* list = guest->add_subcommand("list", "Every protected guest of the domain");
-  add_json_flag(*list, *as_json);
+  add_json_flag<api::ListGuests::Reply, api::UnprotectedGuests>(*list, *as_json);
   const auto unprotected = std::make_shared<bool>(false);
   list->add_flag("--unprotected", *unprotected,
                  "The guests of the domain's hosts that are not protected");
   list->callback([as_json, unprotected, &socket, &exit_code] {
     exit_code = *unprotected ? show(call<api::ListUnprotected>(socket, {}, kProtectPatience),
                                     *as_json, print_unprotected)
-                             : show(socket, *as_json, {{"do", "guest-list"}}, print_guests);
+                             : show_view<api::ListGuests>(socket, *as_json, {}, print_guests);
   });
 
   GuestSubcommands commands(*guest, socket, exit_code);
-  commands.add("show", "All that is recorded about guests", "Every protected guest", show_guests);
+  commands.add<api::GuestDetails>("show", "All that is recorded about guests",
+                                  "Every protected guest", show_guests);
   add_guest_check(*guest, socket, exit_code);
   add_protection_commands(commands);
   add_rules_commands(*guest, socket, exit_code);

@@ -21,6 +21,19 @@
 #include "libha/base/proc/child.hpp"
 
 namespace wardom::ctl {
+
+BOOST_DESCRIBE_STRUCT(ImportedResource, (), (id, left_out, warnings, reasons))
+void json_keys(mapping::Keys<ImportedResource>& keys) {
+  keys.derive_before(&ImportedResource::left_out, "becomes_guest",
+                     [](const ImportedResource& one) { return one.reasons.empty(); });
+}
+
+struct ImportResult {
+  std::vector<ImportedResource> resources{};
+  bool applied{false};
+};
+BOOST_DESCRIBE_STRUCT(ImportResult, (), (resources, applied))
+
 namespace {
 
 namespace fs = std::filesystem;
@@ -137,17 +150,10 @@ std::string risks_of(const Imported& imported) {
 }
 
 json::value to_json(const Imported& imported, bool applied) {
-  json::array resources;
-  for (const auto& one : imported.resources) {
-    auto warnings = one.warnings;
-    warnings.insert(warnings.end(), one.risks.begin(), one.risks.end());
-    resources.push_back(json::object{{"id", one.id},
-                                     {"becomes_guest", one.reasons.empty()},
-                                     {"left_out", json::value_from(one.left_out)},
-                                     {"warnings", json::value_from(warnings)},
-                                     {"reasons", json::value_from(one.reasons)}});
-  }
-  return json::object{{"resources", std::move(resources)}, {"applied", applied}};
+  ImportResult result{imported.resources, applied};
+  for (auto& one : result.resources)
+    one.warnings.insert(one.warnings.end(), one.risks.begin(), one.risks.end());
+  return mapping::write(result);
 }
 
 // By what has changed, so that what others changed meanwhile stays.
@@ -217,7 +223,7 @@ void add_import_command(CLI::App& app, const std::string& socket, int& exit_code
       ->allow_extra_args(false);
   command->add_flag("--restart-guests", options->restart_guests,
                     "With --apply, outside of maintenance mode: Pacemaker restarts the guests");
-  add_json_flag(*command, options->as_json);
+  add_json_flag<ImportResult>(*command, options->as_json);
   command->callback([options, command, &socket, &exit_code] {
     const auto run = [&] { return import(*options, socket); };
     exit_code = options->apply ? audited(*command, run) : run();

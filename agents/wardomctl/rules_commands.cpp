@@ -15,18 +15,16 @@
 namespace wardom::ctl {
 namespace {
 
-namespace json = boost::json;
-
 int export_guests(const std::string& socket, const GuestChoice& choice) {
   if (choice.all && !choice.names.empty())
     return fail(kUsage, "name guests or give --all, not both");
-  const auto answer = rules::asking(socket)({{"do", "guest-export"}});
+  const auto answer = rules::ask_for<api::ExportRules>(rules::asking(socket));
   if (answer.exit_code != kDone)
     return fail(answer.not_yet ? kFailed : answer.exit_code, answer.error);
   std::vector<rules::ListedGuest> all;
   std::map<std::string, std::size_t> namesakes;
-  for (const auto& entry : field_list(answer.result, "guests")) {
-    all.push_back(rules::exported_guest(entry.as_object()));
+  for (const auto& entry : answer.reply->guests) {
+    all.push_back(rules::exported_guest(entry));
     ++namesakes[all.back().name];
   }
   const auto is_called = [](const rules::ListedGuest& guest, const std::string& name) {
@@ -37,37 +35,32 @@ int export_guests(const std::string& socket, const GuestChoice& choice) {
       return fail(kFailed, "no protected guest is called " + printable(name) +
                                "; see `wardomctl guest list`");
   std::vector<rules::ListedGuest> chosen;
-  json::array listed;
   for (auto& guest : all) {
     if (!choice.names.empty() && std::ranges::none_of(choice.names, [&](const auto& name) {
           return is_called(guest, name);
         }))
       continue;
-    listed.push_back(json::object{{"name", guest.name},
-                                  {"uuid", guest.uuid},
-                                  {"waive", json::value_from(guest.waive)},
-                                  {"rules", guest.rules}});
-    if (namesakes[guest.name] == 1) guest.uuid.clear();
+    if (!choice.as_json && namesakes[guest.name] == 1) guest.uuid.clear();
     chosen.push_back(std::move(guest));
   }
   if (choice.as_json)
-    std::cout << listed << "\n";
+    std::cout << mapping::write(chosen) << "\n";
   else
     std::cout << rules::rules_text(chosen);
   return kDone;
 }
 
-std::string print_rules(const json::value& rules, const Paint& paint) {
+std::string print_rules(const api::ListRules::Reply& rules, const Paint& paint) {
   TextTable table({"RULE", "GUESTS", "STATE"});
-  for (const auto& rule : rules.as_array()) {
+  for (const auto& rule : rules) {
     std::vector<std::string> guests;
-    for (const auto& guest : field_list(rule, "guests"))
-      guests.push_back(field_text(guest, "name") + " (" + field_text(guest, "host", "off") + ")");
-    const auto by = field_text(rule, "apart_by");
-    const auto why = field_text(rule, "why");
+    for (const auto& guest : rule.guests)
+      guests.push_back(printable(guest.name) + " (" + printable(guest.host.value_or("off")) + ")");
+    const auto by = printable(rule.apart_by);
+    const auto why = printable(rule.why);
     table.add(
-        {{field_text(rule, "kind") + " " + field_text(rule, "name") +
-          (by.empty() ? "" : ", by " + by) + (rule.at("soft") == true ? ", soft" : "")},
+        {{printable(rule.kind) + " " + printable(rule.name) + (by.empty() ? "" : ", by " + by) +
+          (rule.soft ? ", soft" : "")},
          {wardom::some_names(guests)},
          why.empty() ? TextCell{"holds", Colour::good} : TextCell{"broken: " + why, Colour::bad}});
   }
@@ -104,7 +97,7 @@ int apply_file(const std::string& socket, const ApplyOptions& options) {
         outcome.code != kDone)
       return print_errors(outcome);
   if (options.as_json)
-    std::cout << changes_json(plan.changes, options.dry_run) << "\n";
+    std::cout << mapping::write(changes_json(plan.changes, options.dry_run)) << "\n";
   else
     std::cout << plan.changes.size() << " of " << file.guests.size()
               << (file.guests.size() == 1 ? " guest" : " guests")
@@ -125,17 +118,15 @@ std::string changes_text(const std::vector<rules::GuestChange>& changes) {
   return text;
 }
 
-json::object changes_json(const std::vector<rules::GuestChange>& changes, bool dry_run) {
-  json::array names;
-  json::array details;
+AppliedRules changes_json(const std::vector<rules::GuestChange>& changes, bool dry_run) {
+  AppliedRules applied{.dry_run = dry_run};
   for (const auto& change : changes) {
-    names.emplace_back(change.name);
-    details.push_back(json::object{{"guest", change.name},
-                                   {"protects", change.protects},
-                                   {"before", rules::difference(change.after, change.before)},
-                                   {"after", rules::difference(change.before, change.after)}});
+    applied.changed.push_back(change.name);
+    applied.changes.push_back({change.name, change.protects,
+                               rules::difference(change.after, change.before),
+                               rules::difference(change.before, change.after)});
   }
-  return {{"changed", std::move(names)}, {"changes", std::move(details)}, {"dry_run", dry_run}};
+  return applied;
 }
 
 rules::Progress progress_on_stderr() {
@@ -156,19 +147,20 @@ int print_errors(const rules::Outcome& outcome) {
 void add_rules_commands(CLI::App& guest, const std::string& socket, int& exit_code) {
   const auto choice = std::make_shared<GuestChoice>();
   auto* listed = guest.add_subcommand("rules", "The placement rules, and which are broken");
-  add_json_flag(*listed, choice->as_json);
+  add_json_flag<api::ListRules::Reply>(*listed, choice->as_json);
   listed->callback([choice, &socket, &exit_code] {
-    exit_code = show(socket, choice->as_json, {{"do", "guest-rules"}}, print_rules);
+    exit_code = show(call<api::ListRules>(socket, {}, kAskPatience), choice->as_json, print_rules);
   });
 
   auto* exports = guest.add_subcommand("export", "Print guests' rules as a file for `guest apply`");
-  add_guest_choice(*exports, *choice, "Every protected guest; the default");
+  add_json_flag<std::vector<rules::ListedGuest>>(*exports, choice->as_json);
+  add_guest_names(*exports, *choice, "Every protected guest; the default");
   exports->callback([choice, &socket, &exit_code] { exit_code = export_guests(socket, *choice); });
 
   const auto options = std::make_shared<ApplyOptions>();
   auto* apply =
       guest.add_subcommand("apply", "Protect the guests of a file with its rules: all or none");
-  add_json_flag(*apply, options->as_json);
+  add_json_flag<AppliedRules>(*apply, options->as_json);
   apply->add_flag("--dry-run", options->dry_run, "Show what would change; change nothing");
   apply->add_option("FILE", options->file, "As `guest export` prints it; - is standard input")
       ->required();

@@ -4,17 +4,17 @@
 #include <atomic>
 #include <boost/json.hpp>
 #include <chrono>
+#include <concepts>
 #include <map>
 #include <mutex>
 #include <set>
 #include <thread>
 #include <utility>
 
+#include "libha/api/guest_commands.hpp"
+#include "libha/api/policy/guest_settings.hpp"
 #include "libha/base/input/text.hpp"
-#include "libha/base/json/fields.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/base/text/join.hpp"
-#include "libha/control/client/call.hpp"
 #include "libha/control/client/client.hpp"
 
 namespace wardom::rules {
@@ -22,9 +22,6 @@ namespace {
 
 namespace json = boost::json;
 using Clock = std::chrono::steady_clock;
-using json_lookup::list_at;
-using json_lookup::text_at;
-using json_lookup::value_at;
 
 using Requests = std::vector<std::pair<const GuestChange*, json::object>>;
 
@@ -36,11 +33,6 @@ constexpr std::chrono::seconds kVisibleWithin{10};
 Outcome outcome_of(const control::Answer& answer) {
   if (answer.exit_code == kDone) return {};
   return {answer.not_yet ? kFailed : answer.exit_code, {answer.error}};
-}
-
-json::object object_at(const json::value& root, const char* pointer) {
-  const auto* object = value_at(root, pointer).if_object();
-  return object == nullptr ? json::object() : *object;
 }
 
 // If it `stops`, none is begun after one has failed. `accepted` is told of each success.
@@ -72,20 +64,16 @@ Outcome send_all(const Ask& ask, const Requests& requests, const Progress& progr
   return outcome;
 }
 
-json::object request_for(const char* command, const GuestChange& guest, json::object fields = {}) {
-  fields["do"] = command;
-  fields["guest"] = guest.uuid;
-  fields["one_of_several"] = true;
-  fields["by"] = ctl::who();
-  return fields;
-}
-
-// As `guest protect --all`: the host where the command is typed has no preference.
-json::object protection_request(const char* command, const GuestChange& guest,
-                                json::object fields = {}) {
-  fields["waive"] = json::value_from(guest.waive);
-  fields["one_of_all"] = true;
-  return request_for(command, guest, std::move(fields));
+template <class Command>
+json::object request_for(const GuestChange& guest, const json::object& settings = {}) {
+  typename Command::Request request;
+  request.guest = guest.uuid;
+  request.one_of_several = true;
+  if constexpr (std::derived_from<typename Command::Request, api::GuestCheckRequest>) {
+    request.waive = guest.waive;
+    request.one_of_all = true;
+  }
+  return mapping::overlaid(api::request_of<Command>(request, ctl::who()), settings);
 }
 
 std::vector<control::Answer> ask_all(const Ask& ask, const std::vector<json::object>& requests) {
@@ -106,22 +94,23 @@ Outcome check_protections(const Ask& ask, std::vector<GuestChange>& changes) {
   for (auto& guest : changes) {
     if (!guest.protects || !guest.is_defined) continue;
     guests.push_back(&guest);
-    requests.push_back(protection_request("guest-check", guest));
+    requests.push_back(request_for<api::CheckGuest>(guest));
   }
   const auto answers = ask_all(ask, requests);
   Outcome outcome;
   for (std::size_t at = 0; at < guests.size(); ++at) {
     auto& guest = *guests[at];
-    const auto& answer = answers[at];
-    guest.needs = list_at(answer.result, "/needs");
+    const auto answer = control::with_reply<api::CheckGuest>(answers[at]);
+    const auto report = answer.reply.value_or(api::GuestReport{});
+    guest.needs = report.needs;
     const auto about = "guest " + input::printable(guest.name) + " cannot be protected: ";
     if (answer.exit_code != kDone)
       outcome.errors.push_back(about + answer.error +
                                "; protect it with `wardomctl guest protect` first");
-    for (const auto& refusal : list_at(answer.result, "/refusals"))
-      outcome.errors.push_back(about + input::printable(text_at(refusal, "/id")) + ": " +
-                               input::printable(text_at(refusal, "/why")) +
-                               "; see `wardomctl guest check " + shell_word(guest.name) + "`");
+    for (const auto& refusal : report.refusals)
+      outcome.errors.push_back(about + input::printable(refusal.id) + ": " +
+                               input::printable(refusal.why) + "; see `wardomctl guest check " +
+                               shell_word(guest.name) + "`");
   }
   if (!outcome.errors.empty()) outcome.code = kRefused;
   return outcome;
@@ -129,17 +118,19 @@ Outcome check_protections(const Ask& ask, std::vector<GuestChange>& changes) {
 
 // wardomd checks groups and `after` against the other guests as they are at that moment. What both
 // sides have in common is valid beside any mix of the two.
-json::object common_ground(json::object rules, const json::object& other) {
-  for (const char* key : {"apart", "after"}) {
-    const auto theirs = list_of(other, key);
+json::object common_ground(json::object rules, json::object other) {
+  using Part = core::GuestChange;
+  using api::setting_key;
+  for (const char* key : {setting_key(Part::kApart), setting_key(Part::kAfter)}) {
     json::array common;
-    for (const auto& name : list_of(rules, key))
-      if (std::ranges::count(theirs, name) > 0) common.push_back(name);
+    if (rules[key].is_array() && other[key].is_array())
+      for (const auto& name : rules[key].get_array())
+        if (std::ranges::count(other[key].get_array(), name) > 0) common.push_back(name);
     rules[key] = std::move(common);
   }
-  for (const char* key : {"together", "apart_by"})
-    if (rules.contains(key) && text_of(rules, key) != text_of(other, key)) rules[key] = "none";
-  if (flag_of(other, "soft")) rules["soft"] = true;
+  for (const char* key : {setting_key(Part::kTogether), setting_key(Part::kApartBy)})
+    if (rules.contains(key) && rules[key] != other[key]) rules[key] = "none";
+  if (const char* soft = setting_key(Part::kApartSoft); other[soft] == true) rules[soft] = true;
   return rules;
 }
 
@@ -162,8 +153,8 @@ class Applier {
       all.push_back(&guest);
       if (guest.protects)
         protections.emplace_back(
-            &guest, protection_request("guest-protect", guest,
-                                       difference(guest.before, rules_between(guest))));
+            &guest,
+            request_for<api::ProtectGuest>(guest, difference(guest.before, rules_between(guest))));
     }
     auto outcome = send(protections, rules_between, true);
     if (outcome.code == kDone) outcome = reach(all, rules_between, true);
@@ -180,14 +171,13 @@ class Applier {
     Requests requests;
     // A protection whose answer was lost, or came too late, may have landed all the same.
     std::set<std::string> protected_now;
-    const auto listed = ask_({{"do", "guest-list"}});
-    for (const auto& guest : list_at(listed.result, ""))
-      protected_now.insert(text_at(guest, "/uuid"));
+    if (const auto listed = ask_for<api::ListGuests>(ask_); listed.reply)
+      for (const auto& guest : *listed.reply) protected_now.insert(to_uuid(guest.uuid));
     for (const auto& guest : changes_)
       if (!guest.protects)
         known.push_back(&guest);
       else if (accepted_.contains(&guest) || protected_now.contains(guest.uuid))
-        requests.emplace_back(&guest, request_for("guest-unprotect", guest));
+        requests.emplace_back(&guest, request_for<api::UnprotectGuest>(guest));
     // Directly at first, so that a guest that was never touched gets no request.
     auto restored = reach(known, rules_before, false);
     if (restored.code != kDone) restored = reach(known, rules_between, false);
@@ -210,20 +200,18 @@ class Applier {
 
   // The requests that are still needed. Error: some guest is not protected, or wardomd cannot say.
   Result<Requests> missing(const Guests& guests, const Target& target) const {
-    json::array listed;
+    api::RulesPlanRequest request;
     for (const auto* guest : guests)
-      listed.push_back(json::object{{"uuid", guest->uuid}, {"rules", target(*guest)}});
-    const auto answer = ask_({{"do", "guest-plan"}, {"guests", std::move(listed)}});
+      request.guests.push_back({.uuid = guest->uuid, .rules = target(*guest)});
+    const auto answer = ask_for<api::PlanRules>(ask_, request);
     if (answer.exit_code != kDone) return failure(answer.error);
-    if (const auto& faults = list_at(answer.result, "/faults"); !faults.empty())
-      return failure(text_at(faults.front(), "/what"));
+    if (!answer.reply->faults.empty()) return failure(answer.reply->faults.front().what);
+    if (!answer.reply->guests) return failure("wardomd's plan has no guests");
     Requests requests;
-    const auto& planned = list_at(answer.result, "/guests");
+    const auto& planned = *answer.reply->guests;
     for (std::size_t at = 0; at < std::min(planned.size(), guests.size()); ++at)
-      if (auto keys =
-              difference(object_at(planned[at], "/before"), object_at(planned[at], "/after"));
-          !keys.empty())
-        requests.emplace_back(guests[at], request_for("guest-set", *guests[at], std::move(keys)));
+      if (const auto keys = difference(planned[at].before, planned[at].after); !keys.empty())
+        requests.emplace_back(guests[at], request_for<api::SetGuest>(*guests[at], keys));
     return requests;
   }
 
@@ -286,40 +274,31 @@ json::object difference(const json::object& present, const json::object& wanted)
 }
 
 Plan plan_rules(const Ask& ask, const std::vector<ListedGuest>& guests, const std::string& file) {
-  json::array listed;
-  for (const auto& guest : guests)
-    listed.push_back(
-        json::object{{"name", guest.name}, {"uuid", guest.uuid}, {"rules", guest.rules}});
-  json::object request{{"do", "guest-plan"}, {"guests", std::move(listed)}};
-  auto answer = ask(request);
+  api::RulesPlanRequest request;
+  for (const auto& guest : guests) request.guests.push_back({guest.name, guest.uuid, guest.rules});
+  auto answer = ask_for<api::PlanRules>(ask, request);
   // Only now are all hosts asked for their guests.
-  if (!list_at(answer.result, "/faults").empty()) {
-    const auto others =
-        control::with_reply<api::ListUnprotected>(ask(api::request_of<api::ListUnprotected>({})));
+  if (answer.reply && !answer.reply->faults.empty()) {
+    const auto others = ask_for<api::ListUnprotected>(ask);
     if (others.exit_code != kDone) return {outcome_of(others)};
-    auto unprotected = mapping::write(others.reply->guests).as_array();
+    request.unprotected = others.reply->guests;
     for (const auto& guest : guests)
-      if (!guest.is_defined)
-        unprotected.push_back(json::object{{"name", guest.name}, {"uuid", guest.uuid}});
-    request["unprotected"] = std::move(unprotected);
-    answer = ask(request);
+      if (const auto bits = parse_bits(guest.uuid); bits && !guest.is_defined)
+        request.unprotected.push_back({GuestId{*bits}, guest.name});
+    answer = ask_for<api::PlanRules>(ask, request);
   }
-  Plan plan{outcome_of(answer)};
-  for (const auto& fault : list_at(answer.result, "/faults")) {
-    const auto index = number_of<std::size_t>(object_at(fault, ""), "index");
-    const auto problem =
-        problem_at(guests.at(index), text_at(fault, "/key"), text_at(fault, "/what"));
+  if (!answer.reply) return {outcome_of(answer)};
+  Plan plan;
+  for (const auto& fault : answer.reply->faults) {
+    const auto problem = problem_at(guests.at(fault.index), fault.key, fault.what);
     plan.outcome.code = kUsage;
     plan.outcome.errors.push_back(to_text(problem, file));
   }
-  const auto& planned = list_at(answer.result, "/guests");
+  if (!answer.reply->guests) return plan;
+  const auto& planned = *answer.reply->guests;
   for (std::size_t at = 0; at < std::min(planned.size(), guests.size()); ++at) {
-    GuestChange change{text_at(planned[at], "/name"),
-                       text_at(planned[at], "/uuid"),
-                       value_at(planned[at], "/protected") != true,
-                       guests[at].waive,
-                       object_at(planned[at], "/before"),
-                       object_at(planned[at], "/after"),
+    GuestChange change{planned[at].name,     planned[at].uuid,   !planned[at].protected_,
+                       guests[at].waive,     planned[at].before, planned[at].after,
                        guests[at].is_defined};
     if (change.protects || change.before != change.after) plan.changes.push_back(std::move(change));
   }

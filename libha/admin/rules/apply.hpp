@@ -2,7 +2,6 @@
 // none. Each change is a request of its own, so that roles and the audit trail apply as ever.
 #pragma once
 
-#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <cstddef>
 #include <functional>
@@ -10,7 +9,7 @@
 #include <vector>
 
 #include "libha/admin/rules/rules_file.hpp"
-#include "libha/control/client/control_client.hpp"
+#include "libha/control/client/call.hpp"
 #include "libha/core/base/exit_codes.hpp"
 
 namespace wardom::rules {
@@ -20,6 +19,12 @@ using Ask = std::function<control::Answer(const boost::json::object& request)>;
 // Waits while wardomd has not read the volume, or paces a user.
 Ask asking(const std::string& socket);
 
+template <class Command>
+control::Called<typename Command::Reply> ask_for(const Ask& ask,
+                                                 const typename Command::Request& request = {}) {
+  return control::with_reply<Command>(ask(api::request_of<Command>(request)));
+}
+
 struct GuestChange {
   std::string name;
   std::string uuid;
@@ -28,7 +33,7 @@ struct GuestChange {
   boost::json::object before;  // with every key
   boost::json::object after;
   bool is_defined{true};
-  boost::json::array needs{};  // of the definition that would be protected
+  std::vector<std::string> needs{};  // of the definition that would be protected
 };
 // The keys of `wanted` that `present` has otherwise.
 boost::json::object difference(const boost::json::object& present,

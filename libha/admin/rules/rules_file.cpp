@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "libha/api/policy/guest_settings.hpp"
-#include "libha/base/json/fields.hpp"
 #include "libha/config/section.hpp"
 
 namespace wardom::rules {
@@ -50,13 +49,8 @@ ListedGuest read_guest(const toml::table& table, toml_text::Problems& problems) 
 
 }  // namespace
 
-ListedGuest exported_guest(const boost::json::object& entry) {
-  ListedGuest guest{.name = text_of(entry, "name"), .uuid = text_of(entry, "uuid")};
-  for (const auto& thing : list_of(entry, "waive"))
-    if (thing.is_string()) guest.waive.emplace_back(thing.get_string());
-  if (const auto* rules = entry.if_contains("rules"); rules != nullptr && rules->is_object())
-    guest.rules = rules->get_object();
-  return guest;
+ListedGuest exported_guest(const api::ExportedGuest& guest) {
+  return {guest.name, guest.uuid, guest.waive, guest.rules};
 }
 
 RulesFile parse_rules(std::string_view bytes) {

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "libha/api/rules.hpp"
 #include "libha/config/config.hpp"
 
 namespace wardom::rules {
@@ -24,9 +25,9 @@ struct ListedGuest {
   std::map<std::string, unsigned> lines{};  // by key; empty: it is from no file
   bool is_defined{true};                    // false: a dry run supposes that it were
 };
+BOOST_DESCRIBE_STRUCT(ListedGuest, (), (name, uuid, waive, rules))
 
-// An entry of the answer to "guest-export".
-ListedGuest exported_guest(const boost::json::object& entry);
+ListedGuest exported_guest(const api::ExportedGuest& guest);
 
 struct RulesFile {
   std::vector<ListedGuest> guests;

@@ -1,7 +1,9 @@
 #include "libha/api/policy/guest_settings.hpp"
 
+#include <algorithm>
 #include <utility>
 
+#include "libha/core/base/check.hpp"
 #include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/base/third_level.hpp"
@@ -29,6 +31,14 @@ std::string why_not_yet(const GuestSetting& setting, Understood understood) {
 }
 
 }  // namespace
+
+const char* setting_key(std::size_t part) {
+  const auto all = guest_settings();
+  const auto found =
+      std::ranges::find_if(all, [&](const auto& one) { return one.tag == 0 && one.part == part; });
+  WARDOM_CHECK(found != all.end());
+  return found->key;
+}
 
 Result<core::GuestChange> change_of(GuestWishes policy, const boost::json::object& request,
                                     const Directory& directory, Understood understood,

@@ -62,6 +62,8 @@ struct GuestSetting : SettingNames {
 };
 
 std::span<const GuestSetting> guest_settings();
+// `part`: of core::GuestChange.
+const char* setting_key(std::size_t part);
 
 // What all hosts of the domain can store and obey.
 struct Understood {

@@ -12,6 +12,11 @@
 
 namespace wardom::daemon {
 
+struct AdmissionNote {
+  api::Warning admission{};
+};
+BOOST_DESCRIBE_STRUCT(AdmissionNote, (), (admission))
+
 core::Occupancy occupancy_of(const core::Member& member, Instant now) {
   auto occupancy = member.capacity().occupancy({}, now);
   std::erase_if(occupancy.hosts, [](const core::Candidate& host) { return host.being_emptied; });
@@ -64,7 +69,7 @@ std::optional<api::Warning> Admission::of_maintenance(HostId host) const {
 }
 
 control::Answer with_admission(control::Answer answer, const api::Warning& warning) {
-  return with_field(std::move(answer), "admission", mapping::write(warning));
+  return with_keys(std::move(answer), mapping::write_object(AdmissionNote{warning}));
 }
 
 bool admit_guest(const Sight& sight, const GuestEntry& guest, HostId from, HostId to,

@@ -8,7 +8,6 @@
 #include <tuple>
 #include <utility>
 
-#include "libha/base/json/fields.hpp"
 #include "libha/base/proc/process.hpp"
 #include "libha/base/proc/replace_file.hpp"
 #include "libha/core/base/exit_codes.hpp"
@@ -29,40 +28,21 @@ constexpr std::size_t kMaxKeptDefinitions = 4096;
 
 json::object announcement_of(const core::UnrecordedDefinition& told) {
   const auto& definition = told.definition;
-  return {{"do", "guest-definition"},
-          {"guest", to_uuid(definition.guest)},
-          {"host", told.host.value},
-          {"boot", told.boot},
-          {"generation", told.generation.value},
-          {"defined_at_ns", (told.defined_at - Instant{}).count()},
-          {"name", definition.name},
-          {"memory_kib", definition.memory_kib},
-          {"vcpus", definition.vcpus},
-          {"needs", json::value_from(definition.needs)},
-          {"xml", definition.xml}};
+  return api::request_of<api::AnnounceDefinition>(
+      {definition.guest, told.host, told.boot, told.generation,
+       (told.defined_at - Instant{}).count(), definition.name, definition.memory_kib,
+       definition.vcpus, definition.needs, definition.xml});
 }
 
 // Within the limits of a table's entry.
-std::optional<core::UnrecordedDefinition> read_announcement(const json::object& from) {
-  const auto number = [&](const char* key) {
-    return static_cast<std::uint64_t>(count_of(from, key).value_or(0));
-  };
-  const auto guest = parse_bits(text_of(from, "guest"));
-  const auto* needs = from.if_contains("needs");
-  if (!guest || needs == nullptr || !needs->is_array()) return std::nullopt;
-  core::GuestDefinition definition{GuestId{*guest}, text_of(from, "name"), text_of(from, "xml"),
-                                   number("memory_kib"),
-                                   static_cast<std::uint32_t>(number("vcpus"))};
-  for (const auto& one : needs->get_array())
-    if (one.is_string()) definition.needs.emplace_back(one.get_string());
-  definition.needs = need::fit(definition.needs, definition.guest);
-  if (definition.xml.empty() || definition.xml.size() > kMaxGuestXmlBytes ||
-      definition.name.size() > wire::kMaxGuestNameBytes)
+std::optional<core::UnrecordedDefinition> read_announcement(const api::AnnouncedDefinition& from) {
+  if (from.xml.empty() || from.xml.size() > kMaxGuestXmlBytes ||
+      from.name.size() > wire::kMaxGuestNameBytes)
     return std::nullopt;
   return core::UnrecordedDefinition{
-      HostId{static_cast<std::uint16_t>(number("host"))}, number("boot"),
-      Generation{number("generation")},
-      Instant{} + Duration{count_of(from, "defined_at_ns").value_or(0)}, std::move(definition)};
+      from.host, from.boot, from.generation, Instant{} + Duration{from.defined_at_ns},
+      core::GuestDefinition{from.guest, from.name, from.xml, from.memory_kib, from.vcpus,
+                            need::fit(from.needs, from.guest)}};
 }
 
 }  // namespace
@@ -72,10 +52,9 @@ DefinitionExchange::DefinitionExchange(CoreRequests& core, Relay& relay,
     : core_(core), relay_(relay), folder_(std::move(folder)) {
   std::error_code absent;
   for (const auto& file : std::filesystem::directory_iterator(folder_, absent)) {
-    boost::system::error_code damaged;
-    const auto stored = json::parse(proc::read_file(file.path()).value_or(""), damaged);
-    if (auto told = stored.is_object() ? read_announcement(stored.get_object()) : std::nullopt)
-      keep(*told);
+    const auto stored =
+        mapping::parse<api::AnnouncedDefinition>(proc::read_file(file.path()).value_or(""));
+    if (auto told = stored ? read_announcement(stored.value()) : std::nullopt) keep(*told);
   }
 }
 
@@ -113,11 +92,11 @@ void DefinitionExchange::drop_recorded(const core::Member& member) {
   });
 }
 
-void DefinitionExchange::take(const json::object& request, const control::Answer& answer) {
-  const auto told = read_announcement(request);
-  if (!told) return answer(control::reply_error(kUsage, "guest-definition: a field is missing"));
+void DefinitionExchange::take(const Call<api::AnnounceDefinition>& call) {
+  const auto told = read_announcement(call.request);
+  if (!told) return call.fail(kUsage, "guest-definition: a field is missing");
   if (keep(*told)) store(*told);
-  answer(control::reply_with(json::object{}));
+  call.reply({});
 }
 
 void DefinitionExchange::store(const core::UnrecordedDefinition& told) {

@@ -3,10 +3,10 @@
 #pragma once
 
 #include <boost/asio/thread_pool.hpp>
-#include <boost/json/object.hpp>
 #include <filesystem>
 #include <map>
 
+#include "libha/api/guest_commands.hpp"
 #include "libha/control/relay/relay.hpp"
 #include "libha/features/core_requests.hpp"
 
@@ -19,7 +19,7 @@ class DefinitionExchange {
 
   void every_second(const core::Member& member, Instant now);
   // Another host's announcement.
-  void take(const boost::json::object& request, const control::Answer& answer);
+  void take(const Call<api::AnnounceDefinition>& call);
 
  private:
   struct Kept {

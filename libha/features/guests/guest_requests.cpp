@@ -3,9 +3,10 @@
 #include <boost/json.hpp>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
-#include "libha/base/json/fields.hpp"
+#include "libha/api/migrations.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
 #include "libha/features/guests/guest_names.hpp"
@@ -19,17 +20,13 @@ using control::reply_error;
 }  // namespace
 
 // `guest`: a UUID. The router has checked the command against what its own host knows.
-void GuestRequests::command(core::GuestVerb verb, const json::object& request,
-                            const control::Answer& answer) {
-  const auto timeout = time_of(request, "patience_ms", kMostGuestCommand, kUsualGuestCommand);
-  const auto shutdown = time_of(request, "shutdown_ms", kMostGuestCommand, Duration::zero());
-  if (!timeout || !shutdown) return answer(bad_times());
+void GuestRequests::submit(core::GuestVerb verb, const api::GuestPowerRequest& request,
+                           const json::object& line, const control::Answer& answer) {
   const auto sight = core_.sight();
   const auto& member = sight.loop.member();
   if (!has_read_all(member)) return answer(not_yet());
-  const auto guest = text_of(request, "guest");
-  const auto view = member.guest_called(guest);
-  if (!view) return answer(api::error_reply(kFailed, no_guest(guest)));
+  const auto view = member.guest_called(request.guest);
+  if (!view) return answer(api::error_reply(kFailed, no_guest(request.guest)));
   if (view->entry.manager == Manager::pacemaker &&
       (verb != core::GuestVerb::adopt || view->entry.wanted == Wanted::running))
     return answer(reply_error(kRefused, use_pcs(view->entry.name, verb)));
@@ -38,9 +35,13 @@ void GuestRequests::command(core::GuestVerb verb, const json::object& request,
   if (claims && view->running != core::Running::yes &&
       member.lock(sight.loop.now().at).decider == kNoHost)
     return answer(reply_error(kNotYet, "no host decides now; see `wardomctl status`"));
-  core_.submit(
-      core::GuestCommand{{}, view->entry.guest, verb, *timeout, *shutdown, asker(sight, request)},
-      answer);
+  core_.submit(core::GuestCommand{{},
+                                  view->entry.guest,
+                                  verb,
+                                  request.patience_ms.value_or(kUsualGuestCommand),
+                                  request.shutdown_ms.value_or(api::Milliseconds{0}),
+                                  asker(sight, line)},
+               answer);
 }
 
 void GuestRequests::park(const Call<api::StopGuestsOfHost>& call) {
@@ -56,8 +57,8 @@ void GuestRequests::park(const Call<api::StopGuestsOfHost>& call) {
   call.reply({});
 }
 
-json::value bad_times() {
-  return reply_error(kUsage, "patience_ms and shutdown_ms are numbers from 0 to 3600000");
+control::Answer with_notes(control::Answer answer, const api::GuestNotes& notes) {
+  return with_keys(std::move(answer), mapping::write_object(notes));
 }
 
 std::string use_pcs(const std::string& guest, core::GuestVerb verb) {
@@ -70,10 +71,8 @@ std::string use_pcs(const std::string& guest, core::GuestVerb verb) {
 }
 
 json::value already_on(const std::string& host) {
-  json::object result{{"done", true}, {"how", "it is there already"}, {"from", host}, {"to", host}};
-  for (const auto* key : {"mode", "total_ms", "pause_ms", "bytes", "passes", "encrypted"})
-    result[key] = nullptr;
-  return control::reply_with(std::move(result));
+  return control::reply_with(mapping::write(api::UnrecordedMigration{
+      .how = "it is there already", .needless = api::NeedlessMigration{host, host}}));
 }
 
 }  // namespace wardom::daemon

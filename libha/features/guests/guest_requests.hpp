@@ -5,27 +5,33 @@
 #include <chrono>
 #include <string>
 
+#include "libha/api/guest_commands.hpp"
 #include "libha/control/control_server.hpp"
 #include "libha/features/core_requests.hpp"
 
 namespace wardom::daemon {
 
-inline constexpr Duration kMostGuestCommand = std::chrono::hours{1};
-inline constexpr Duration kUsualGuestCommand = std::chrono::minutes{5};
+inline constexpr api::Milliseconds kUsualGuestCommand = std::chrono::minutes{5};
 
 class GuestRequests {
  public:
   explicit GuestRequests(CoreRequests& core) : core_(core) {}
 
-  void command(core::GuestVerb verb, const boost::json::object& request,
-               const control::Answer& answer);
+  template <class Typed, core::GuestVerb verb>
+  void command(const Call<Typed>& call) {
+    submit(verb, call.request, call.line, call.answer);
+  }
   void park(const Call<api::StopGuestsOfHost>& call);
 
  private:
+  void submit(core::GuestVerb verb, const api::GuestPowerRequest& request,
+              const boost::json::object& line, const control::Answer& answer);
+
   CoreRequests& core_;
 };
 
-boost::json::value bad_times();
+// Adds them to a success.
+control::Answer with_notes(control::Answer answer, const api::GuestNotes& notes);
 // What to do instead with a guest that Pacemaker manages.
 std::string use_pcs(const std::string& guest, core::GuestVerb verb);
 

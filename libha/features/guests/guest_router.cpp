@@ -5,7 +5,7 @@
 #include <chrono>
 #include <map>
 
-#include "libha/base/json/fields.hpp"
+#include "libha/api/migrations.hpp"
 #include "libha/base/text/join.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
@@ -25,12 +25,33 @@ using control::reply_with;
 
 constexpr Duration kSearchTimeout = std::chrono::seconds{3};
 // For a request that names no time, and beyond the time that one names.
-constexpr Duration kPassTimeout = std::chrono::seconds{22};
+constexpr api::Milliseconds kPassTimeout = std::chrono::seconds{22};
 constexpr Duration kPassMargin = std::chrono::seconds{15};
 // A success waits so long for this host to read it, so that the next command here goes by it.
 constexpr Duration kSettleTimeout = std::chrono::seconds{2};
 
-bool succeeded(const json::value& reply) { return reply.at("ok") == true; }
+bool succeeded(const json::value& reply) { return api::result_in(reply) != nullptr; }
+
+// nullopt: the request is answered.
+template <class Request>
+std::optional<Request> read_to_route(const json::object& request, const control::Answer& answer) {
+  auto asked = mapping::read<Request>(request);
+  if (!asked)
+    answer(api::error_reply(kUsage, {"in the request \"" + api::envelope_of(request).do_ + "\", " +
+                                         asked.error().message,
+                                     ErrorId::bad_request}));
+  return mapping::if_read(std::move(asked));
+}
+
+// Unless it names a time itself.
+json::object with_patience(json::object request, api::Milliseconds time = kUsualGuestCommand) {
+  request.emplace(mapping::key_of(&api::GuestRequest::patience_ms), time.count());
+  return request;
+}
+
+json::value with_error(const json::value& reply, const api::ErrorReply& failed) {
+  return mapping::overlaid(reply.as_object(), api::error_reply(failed));
+}
 
 std::string name_of_host(const Sight& sight, HostId host) {
   return Names(sight.config, sight.loop.member()).host_text(host);
@@ -136,19 +157,21 @@ control::Answer with_disk_warning(const Sight& sight, const GuestEntry& guest,
   std::vector<std::string> stale;
   stale.reserve(guest.local_disks.stale.size());
   for (const auto& copy : guest.local_disks.stale) stale.push_back(name_of_host(sight, copy.host));
-  return with_field(
-      answer, "warning",
-      json::value("its current disks are on " + name_of_host(sight, host) + "; a copy on " +
+  return with_notes(
+      answer,
+      {.warning = "its current disks are on " + name_of_host(sight, host) + "; a copy on " +
                   (stale.empty() ? "" : joined(stale) + " or ") +
                   "any other host is stale or incomplete, and nothing keeps `virsh start` from " +
-                  "booting it now"));
+                  "booting it now"});
 }
 
 // A start or a stop does no harm if it is repeated, and a silent host may just have died.
 control::Answer again_after_silence(control::Answer answer) {
   return [answer = std::move(answer)](json::value reply) {
-    if (reply.as_object().contains("silent")) reply.as_object()["exit"] = kNotYet;
-    answer(std::move(reply));
+    auto failed = api::error_in(reply);
+    if (!failed.silent) return answer(std::move(reply));
+    failed.exit = kNotYet;
+    answer(with_error(reply, failed));
   };
 }
 
@@ -208,9 +231,11 @@ void GuestRouter::protect(const json::object& request, const control::Answer& an
 
 void GuestRouter::to_definition(const json::object& request, bool protects,
                                 const control::Answer& answer) {
-  const auto guest = text_of(request, "guest");
+  const auto asked = read_to_route<api::GuestCheckRequest>(request, answer);
+  if (!asked) return;
+  const auto& guest = asked->guest;
   if (guest.empty()) return answer(reply_error(kUsage, "no guest is named"));
-  if (const auto on = text_of(request, "on"); !on.empty()) {
+  if (const auto& on = asked->on; !on.empty()) {
     const auto* host = member_called(sight_(), on);
     if (host == nullptr) return answer(no_host(on));
     if (!protects) return relay_.ask(host->id, request, kPassTimeout, answer);
@@ -220,15 +245,15 @@ void GuestRouter::to_definition(const json::object& request, bool protects,
       relay_.ask(chosen, request, kPassTimeout, answer);
     });
   }
-  search(guest, [this, request, protects, answer](const Search& search) {
-    to_found(search, request, protects, answer);
+  search(guest, [this, asked, request, protects, answer](const Search& search) {
+    to_found(search, *asked, request, protects, answer);
   });
 }
 
-void GuestRouter::to_found(const Search& search, json::object request, bool protects,
-                           const control::Answer& answer) {
+void GuestRouter::to_found(const Search& search, const api::GuestCheckRequest& asked,
+                           json::object request, bool protects, const control::Answer& answer) {
   const auto sight = sight_();
-  const auto name = text_of(request, "guest");
+  const auto& name = asked.guest;
   auto all = recorded_as(sight, name);
   all.insert(all.end(), search.found.begin(), search.found.end());
   if (const auto more = ambiguity(sight, name, all); !more.empty())
@@ -240,9 +265,10 @@ void GuestRouter::to_found(const Search& search, json::object request, bool prot
             ? "; no other host of the domain has it either"
             : "; if it is on one of these, run the command there: " + joined(search.unasked);
     return relay_.ask(sight.self.id, request, kPassTimeout, [answer, elsewhere](json::value reply) {
-      if (!succeeded(reply) && reply.get_object().contains("lookup_failed"))
-        reply.at("error").as_string() += elsewhere;
-      answer(std::move(reply));
+      if (!mapping::read<api::LookupFailure>(reply)) return answer(std::move(reply));
+      auto failed = api::error_in(reply);
+      failed.error += elsewhere;
+      answer(with_error(reply, failed));
     });
   }
   const GuestId guest = all.front().guest;
@@ -257,7 +283,7 @@ void GuestRouter::to_found(const Search& search, json::object request, bool prot
     if (protects || reachable) host = view->owner;
   } else if (!found.empty()) {
     // Who names a guest here means this host's definition; `--all` says nothing of the kind.
-    const bool named = view || !request.contains("one_of_all");
+    const bool named = view || !asked.one_of_all;
     const auto chosen = host_of_definition(sight, found, named ? sight.self.id : kNoHost);
     if (!chosen) return answer(reply_error(kUsage, chosen.error().message));
     host = chosen.value();
@@ -276,10 +302,10 @@ void GuestRouter::to_found(const Search& search, json::object request, bool prot
   auto shown =
       once_shown(guest, [host](const Record& now) { return now && now->owner == host; }, answer);
   if (!view && found.size() > 1 && std::ranges::none_of(found, &FoundGuest::runs))
-    shown = with_field(shown, "warning",
-                       json::value("other hosts define it too, and the definition of " +
-                                   name_of_host(sight, host) +
-                                   " was taken; check its disks with `wardomctl guest show`"));
+    shown =
+        with_notes(shown, {.warning = "other hosts define it too, and the definition of " +
+                                      name_of_host(sight, host) +
+                                      " was taken; check its disks with `wardomctl guest show`"});
   pass(host, guest, std::move(request), shown);
 }
 
@@ -290,7 +316,9 @@ GuestRouter::Record GuestRouter::resolve(const json::object& request,
                                          const control::Answer& answer) const {
   const auto sight = sight_();
   const auto& member = sight.loop.member();
-  const auto guest = text_of(request, "guest");
+  const auto asked = read_to_route<api::GuestRequest>(request, answer);
+  if (!asked) return std::nullopt;
+  const auto& guest = asked->guest;
   if (const auto more = namesakes_here(sight, guest); !more.empty()) {
     answer(reply_error(kUsage, more));
     return std::nullopt;
@@ -351,20 +379,21 @@ void GuestRouter::unprotect(const json::object& request, const control::Answer& 
   if (!by_record && waits_for_owner(*view, answer)) return;
   if (view->owner != kNoHost || by_record)
     return pass(view->recorded_on, entry.guest, request, done);
-  auto timed = request;
-  timed["patience_ms"] = whole_ms(kPassTimeout);
   const HostId host = host_to_adopt(sight_(), relay_, entry);
-  pass_after("guest-adopt", host, host, entry.guest, timed, done);
+  pass_after(api::AdoptGuest::kName, host, host, entry.guest, with_patience(request, kPassTimeout),
+             done);
 }
 
 void GuestRouter::migrate(const json::object& request, const control::Answer& answer) {
   const auto sight = sight_();
+  const auto asked = read_to_route<api::MigrateRequest>(request, answer);
+  if (!asked) return;
   // Pacemaker asks the source itself, and relies on a failure anywhere else.
-  if (request.contains("to_node")) return relay_.ask(sight.self.id, request, {}, answer);
+  if (asked->to_node) return relay_.ask(sight.self.id, request, {}, answer);
   const auto view = resolve(request, answer);
   if (!view) return;
   const auto& entry = view->entry;
-  const auto to = text_of(request, "to");
+  const auto to = asked->to.value_or("");
   const auto* target = member_called(sight, to);
   if (target == nullptr && !to.empty()) return answer(no_host(to));
   const auto host_word = to.empty() ? "HOST" : to;
@@ -373,24 +402,23 @@ void GuestRouter::migrate(const json::object& request, const control::Answer& an
                                            entry.name + " --on " + host_word +
                                            "` starts it there"));
   if (target != nullptr && view->owner == target->id && entry.phase == GuestPhase::holding &&
-      (target->id != sight.self.id || request.contains("one_of_several")))
+      (target->id != sight.self.id || asked->one_of_several))
     return answer(already_on(to));
   // A retry may have taken it elsewhere, and a dry run or a detached migration nowhere yet.
   control::Answer done = [this, guest = entry.guest, answer](json::value reply) {
-    const auto* result = succeeded(reply) ? reply.at("result").if_object() : nullptr;
-    const auto* host = result != nullptr && text_of(*result, "state") == "done"
-                           ? member_called(sight_(), text_of(*result, "to"))
-                           : nullptr;
+    const auto result = mapping::if_read(api::reply_of_line<api::MigrateGuest>(reply));
+    const auto* outcome = result ? std::get_if<api::MigrationOutcome>(&*result) : nullptr;
+    const auto* host =
+        outcome != nullptr && outcome->migration.record.state == history::MigrationState::done
+            ? member_called(sight_(), outcome->migration.record.to)
+            : nullptr;
     (host == nullptr ? answer : once_shown(guest, runs_on(host->id), answer))(std::move(reply));
   };
   if (entry.manager == Manager::pacemaker)
-    done = with_field(done, "warning",
-                      json::value("Pacemaker manages it, and takes this for a failure; use "
-                                  "`pcs resource move RESOURCE " +
-                                  host_word + "`"));
-  auto timed = request;
-  timed.emplace("patience_ms", whole_ms(kUsualGuestCommand));
-  pass(view->owner, entry.guest, std::move(timed), done);
+    done = with_notes(done, {.warning = "Pacemaker manages it, and takes this for a failure; use "
+                                        "`pcs resource move RESOURCE " +
+                                        host_word + "`"});
+  pass(view->owner, entry.guest, with_patience(request), done);
 }
 
 void GuestRouter::start(const json::object& request, const control::Answer& answer) {
@@ -408,17 +436,17 @@ void GuestRouter::retry(const json::object& request, const control::Answer& answ
   if (entry.manager == Manager::pacemaker)
     return answer(reply_error(kRefused, use_pcs(entry.name, core::GuestVerb::retry)));
   if (entry.wanted == Wanted::stopped && entry.phase != GuestPhase::refused)
-    return answer(reply_with(json::object{
-        {"done", true},
-        {"host", nullptr},
-        {"how", "it is off on purpose; `wardomctl guest start " + entry.name + "` starts it"}}));
+    return answer(reply_with(mapping::write(api::GuestStarted{
+        {.how = "it is off on purpose; `wardomctl guest start " + entry.name + "` starts it"}})));
   bring_up(*view, request, answer);
 }
 
 void GuestRouter::bring_up(const core::GuestView& view, const json::object& request,
                            const control::Answer& answer) {
   const auto sight = sight_();
-  const auto on = text_of(request, "on");
+  const auto asked = read_to_route<api::GuestPowerRequest>(request, answer);
+  if (!asked) return;
+  const auto& on = asked->on;
   const auto* wanted = on.empty() ? nullptr : member_called(sight, on);
   if (!on.empty() && wanted == nullptr) return answer(no_host(on));
   if (waits_for_owner(view, answer)) return;
@@ -435,14 +463,12 @@ void GuestRouter::bring_up(const core::GuestView& view, const json::object& requ
   if (view.entry.wanted == Wanted::stopped &&
       !admit_guest(sight, view.entry, kNoHost, host, admitted))
     return;
-  const auto done = with_field(once_shown(guest, runs_on(host), again_after_silence(admitted)),
-                               "host", json::value(name));
-  auto timed = request;
-  timed.emplace("patience_ms", whole_ms(kUsualGuestCommand));
+  const auto done = with_keys(once_shown(guest, runs_on(host), again_after_silence(admitted)),
+                              mapping::write_object(api::GuestStarted{{}, name}));
   // A guest is not given up for a host that cannot be asked.
   if (home == kNoHost || home == host || !relay_.why_unreachable(host).empty())
-    return pass(host, guest, std::move(timed), done);
-  pass_after("guest-release", home, host, guest, timed, done);
+    return pass(host, guest, with_patience(request), done);
+  pass_after(api::ReleaseGuest::kName, home, host, guest, with_patience(request), done);
 }
 
 void GuestRouter::stop(const json::object& request, const control::Answer& answer) {
@@ -455,36 +481,34 @@ void GuestRouter::stop(const json::object& request, const control::Answer& answe
   const auto off = [](const Record& now) {
     return now && now->entry.wanted == Wanted::stopped && !now->entry.parting;
   };
-  auto timed = request;
-  timed.emplace("patience_ms", whole_ms(kUsualGuestCommand));
   pass(view->owner == kNoHost ? host_to_adopt(sight_(), relay_, entry) : view->owner, entry.guest,
-       std::move(timed), once_shown(entry.guest, off, again_after_silence(answer)));
+       with_patience(request), once_shown(entry.guest, off, again_after_silence(answer)));
 }
 
 // ---- passing on ---------------------------------------------------------------------------------
 
 void GuestRouter::to_host(const json::object& request, const control::Answer& answer) {
-  const auto name = text_of(request, "host");
-  const auto* host = member_called(sight_(), name);
-  if (host == nullptr) return answer(no_host(name));
+  const auto asked = read_to_route<api::AboutHost>(request, answer);
+  if (!asked) return;
+  const auto* host = member_called(sight_(), asked->host);
+  if (host == nullptr) return answer(no_host(asked->host));
   relay_.ask(host->id, request, kSearchTimeout, answer);
 }
 
 // By its UUID: that host may know other guests by its name.
 void GuestRouter::pass(HostId host, GuestId guest, json::object request,
                        const control::Answer& answer) {
-  const auto timeout = time_of(request, "patience_ms", kMostGuestCommand, Duration::zero());
-  if (!timeout) return answer(bad_times());
-  request["guest"] = to_uuid(guest);
-  relay_.ask(host, request, std::max(kPassTimeout, *timeout + kPassMargin), answer);
+  const auto asked = read_to_route<api::GuestRequest>(request, answer);
+  if (!asked) return;
+  const Duration timeout = asked->patience_ms.value_or(api::Milliseconds{0}) + kPassMargin;
+  relay_.ask(host, mapping::overlaid(std::move(request), api::GuestRequest{to_uuid(guest)}),
+             std::max<Duration>(kPassTimeout, timeout), answer);
 }
 
 // The same, once the command `first` has succeeded on `first_host`.
-void GuestRouter::pass_after(const char* first, HostId first_host, HostId host, GuestId guest,
+void GuestRouter::pass_after(std::string_view first, HostId first_host, HostId host, GuestId guest,
                              const json::object& request, const control::Answer& answer) {
-  auto before = request;
-  before["do"] = first;
-  pass(first_host, guest, std::move(before),
+  pass(first_host, guest, api::with_envelope(request, {.do_ = std::string(first)}),
        [this, host, guest, request, answer](json::value reply) {
          if (!succeeded(reply)) return answer(std::move(reply));
          pass(host, guest, request, answer);

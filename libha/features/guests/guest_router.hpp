@@ -7,9 +7,11 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
+#include "libha/api/guest_commands.hpp"
 #include "libha/control/relay/relay.hpp"
 #include "libha/features/guests/guest_names.hpp"
 #include "libha/features/request_parts.hpp"
@@ -53,14 +55,14 @@ class GuestRouter {
   void search(const std::string& guest, std::function<void(const Search&)> then);
   void to_definition(const boost::json::object& request, bool protects,
                      const control::Answer& answer);
-  void to_found(const Search& search, boost::json::object request, bool protects,
-                const control::Answer& answer);
+  void to_found(const Search& search, const api::GuestCheckRequest& asked,
+                boost::json::object request, bool protects, const control::Answer& answer);
   Record resolve(const boost::json::object& request, const control::Answer& answer) const;
   bool waits_for_owner(const core::GuestView& view, const control::Answer& answer) const;
   void bring_up(const core::GuestView& view, const boost::json::object& request,
                 const control::Answer& answer);
   void pass(HostId host, GuestId guest, boost::json::object request, const control::Answer& answer);
-  void pass_after(const char* first, HostId first_host, HostId host, GuestId guest,
+  void pass_after(std::string_view first, HostId first_host, HostId host, GuestId guest,
                   const boost::json::object& request, const control::Answer& answer);
   control::Answer once_shown(GuestId guest, Shows shows, const control::Answer& answer);
 

@@ -4,7 +4,6 @@
 #include <optional>
 #include <string>
 
-#include "libha/base/json/fields.hpp"
 #include "libha/features/guests/guest_names.hpp"
 
 namespace wardom::daemon {
@@ -12,14 +11,7 @@ namespace {
 
 namespace json = boost::json;
 
-std::optional<core::HookOp> hook_op(const std::string& word) {
-  using core::HookOp;
-  if (word == "migrate") return HookOp::migrate;
-  if (word == "restore") return HookOp::restore;
-  if (word == "prepare") return HookOp::prepare;
-  if (word == "start") return HookOp::start;
-  return std::nullopt;
-}
+json::value hook_line(const api::HookReply& reply) { return mapping::write(reply); }
 
 // Of a protected guest that is not this host's.
 std::string whereabouts(const Sight& sight, const core::GuestView& view) {
@@ -54,9 +46,8 @@ std::string command_instead(const Sight& sight, const core::GuestView& view, cor
          (migrates ? "" : ", which boots it anew");
 }
 
-// `unread`: it is only a doubt, which a person can override.
-json::object start_refused(const std::string& why, bool unread) {
-  return {{"ok", false}, {"unread", unread}, {"error", "wardom: " + why}};
+json::value start_refused(const std::string& why, bool unread) {
+  return hook_line({.unread = unread, .error = "wardom: " + why});
 }
 
 }  // namespace
@@ -73,21 +64,20 @@ std::string hook_refusal(const Sight& sight, GuestId guest, core::HookOp op,
   return (held ? why : whereabouts(sight, *view)) + "; " + command_instead(sight, *view, op);
 }
 
-void HookRequests::may_start(const json::object& request, const control::Answer& answer) {
+void HookRequests::may_start(const Call<api::MayStart>& call) {
   asked_ = true;
-  const auto bits = parse_bits(text_of(request, "guest"));
-  if (!bits)
-    return answer(json::object{{"ok", false}, {"error", "may-start: `guest` is not a UUID"}});
-  const auto op = hook_op(text_of(request, "op"));
-  if (!op) return answer(json::object{{"ok", false}, {"error", "may-start: `op` is not known"}});
-  const Question question{GuestId{*bits}, text_of(request, "name"), *op, answer};
+  const auto& request = call.request;
+  const auto& answer = call.answer;
+  if (!request.guest) return answer(hook_line({.error = "may-start: `guest` is not a UUID"}));
+  if (!request.op) return answer(hook_line({.error = "may-start: `op` is not known"}));
+  const Question question{*request.guest, request.name, *request.op, answer};
   const auto start = ask_core(question);
   if (!start.allowed) return;
-  if (start.covered) return answer(json::object{{"ok", true}, {"known", true}});
+  if (start.covered) return answer(hook_line({.ok = true, .known = true}));
   // A final answer costs a read of every table, so the hook asks for it only where it matters.
   // "other_domains" is the key on which the hooks of earlier releases do that too.
-  if (!request.contains("everywhere"))
-    return answer(json::object{{"ok", true}, {"known", start.known}, {"other_domains", true}});
+  if (!request.everywhere)
+    return answer(hook_line({.ok = true, .known = start.known, .other_domains = true}));
   reads_.await([this, question](Result<void> read) {
     if (read && update_disks_) read = update_disks_();
     if (read) return answer_after_read(question);
@@ -110,7 +100,7 @@ core::StartAnswer HookRequests::ask_core(const Question& question) {
 void HookRequests::answer_after_read(const Question& question) {
   const auto start = ask_core(question);
   if (!start.allowed) return;
-  const json::object allowed{{"ok", true}, {"known", start.known}};
+  const auto allowed = hook_line({.ok = true, .known = start.known});
   // The other domains were read for `prepare`, which comes before each `start`.
   if (start.known || question.op == core::HookOp::start) return question.answer(allowed);
   core_.find_foreign_owner(question.guest, [question, allowed](const Result<std::string>& owner) {

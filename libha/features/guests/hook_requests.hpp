@@ -1,11 +1,11 @@
 // Answers libvirt's hook.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <functional>
 #include <string>
 #include <utility>
 
+#include "libha/api/guest_commands.hpp"
 #include "libha/control/control_server.hpp"
 #include "libha/features/core_requests.hpp"
 #include "libha/features/guests/fresh_reads.hpp"
@@ -16,7 +16,7 @@ class HookRequests {
  public:
   explicit HookRequests(CoreRequests& core) : core_(core) {}
 
-  void may_start(const boost::json::object& request, const control::Answer& answer);
+  void may_start(const Call<api::MayStart>& call);
   // The hook has asked whether a guest may start, since this daemon began.
   bool asked() const { return asked_; }
   // `update`: brings the hook's list of protected disks up to date with what the core has read.

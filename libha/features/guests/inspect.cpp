@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "libha/core/base/exit_codes.hpp"
-#include "libha/features/guests/needs/report_json.hpp"
 #include "libha/features/request_parts.hpp"
 
 namespace wardom::daemon {

@@ -5,13 +5,13 @@
 
 #include "libha/adapters/libvirt/running_disks.hpp"
 #include "libha/adapters/libvirt/states.hpp"
-#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/guests/disk_record.hpp"
 #include "libha/core/model/needs.hpp"
 #include "libha/features/guests/admission.hpp"
 #include "libha/features/guests/copy_search.hpp"
 #include "libha/features/guests/guest_names.hpp"
+#include "libha/features/guests/guest_requests.hpp"
 #include "libha/features/guests/guest_rules.hpp"
 #include "libha/features/guests/needs/report_json.hpp"
 #include "libha/features/guests/rule_status.hpp"
@@ -24,9 +24,13 @@ using control::reply_error;
 using control::reply_with;
 
 json::value lookup_failure(const std::string& host, const std::string& error) {
-  auto reply = reply_error(kFailed, "libvirt on " + host + ": " + error);
-  reply.get_object()["lookup_failed"] = true;
-  return reply;
+  return mapping::overlaid(reply_error(kFailed, "libvirt on " + host + ": " + error).as_object(),
+                           api::LookupFailure{});
+}
+
+std::vector<std::string> first_waives(std::vector<std::string> waive) {
+  if (waive.size() > kMaxWaives) waive.resize(kMaxWaives);
+  return waive;
 }
 
 // A guest that was off when the host that has it died or was rebooted: nobody recovers what is not
@@ -54,10 +58,10 @@ needs::Subject subject_of(const Sight& sight, GuestId guest, const std::string& 
 
 }  // namespace
 
-void ProtectionRequests::protect(const json::object& request, const control::Answer& answer) {
-  Protecting protecting{answer, waives_of(request), {}};
-  const auto guest = text_of(request, "guest");
-  if (guest.empty()) return answer(reply_error(kUsage, "guest protect: no guest is named"));
+void ProtectionRequests::protect(const Call<api::ProtectGuest>& call) {
+  Protecting protecting{call.answer, first_waives(call.request.waive), {}};
+  const auto& guest = call.request.guest;
+  if (guest.empty()) return call.fail(kUsage, "guest protect: no guest is named");
   const auto sight = core_.sight();
   const auto& member = sight.loop.member();
   const auto here = member.guest_here(guest);
@@ -65,37 +69,38 @@ void ProtectionRequests::protect(const json::object& request, const control::Ans
   const auto before = here ? off_with_its_host(member, to_uuid(here->guest)) : std::nullopt;
   auto change = checked_change(
       sight, guest, before ? static_cast<const GuestWishes&>(before->entry) : GuestWishes{},
-      request);
-  if (!change) return answer(reply_error(kUsage, "guest protect: " + change.error().message));
+      call.line);
+  if (!change) return call.fail(kUsage, "guest protect: " + change.error().message);
   protecting.wishes = std::move(change).value().to;
-  protecting.host_is_chosen = !text_of(request, "on").empty();
-  const auto disks_on = text_of(request, "disks_on");
+  protecting.host_is_chosen = !call.request.on.empty();
+  const auto& disks_on = call.request.disks_on;
   protecting.declares_disks = !disks_on.empty();
   if (protecting.declares_disks && disks_on != sight.self.name)
-    return answer(reply_error(kUsage, "guest protect: it would be protected on " + sight.self.name +
-                                          ", which is not the host of --disks-on; stop it, " +
-                                          "unprotect it, and define it on that host"));
+    return call.fail(kUsage, "guest protect: it would be protected on " + sight.self.name +
+                                 ", which is not the host of --disks-on; stop it, " +
+                                 "unprotect it, and define it on that host");
   if (const auto view = core_.sight().loop.member().guest_called(guest);
       view && view->entry.manager == Manager::pacemaker)
-    protecting.answer = with_field(
-        answer, "warning",
-        "it was Pacemaker's, and is so again with the next monitor unless its resource is "
-        "gone; `wardomctl guest set` changes its rules without that");
-  if (describing_.size() >= kMaxPending) return answer(too_many());
+    protecting.answer = with_notes(
+        call.answer,
+        {.warning =
+             "it was Pacemaker's, and is so again with the next monitor unless its resource is "
+             "gone; `wardomctl guest set` changes its rules without that"});
+  if (describing_.size() >= kMaxPending) return call.answer(too_many());
   const auto asked = core_.ticket();
   describing_.emplace(asked, std::move(protecting));
   hypervisor_.describe(asked, guest);
 }
 
-void ProtectionRequests::check(const json::object& request, const control::Answer& answer) {
-  const auto guest = text_of(request, "guest");
-  if (guest.empty()) return answer(reply_error(kUsage, "guest check: no guest is named"));
-  if (describing_.size() >= kMaxPending) return answer(too_many());
+void ProtectionRequests::check(const Call<api::CheckGuest>& call) {
+  const auto& guest = call.request.guest;
+  if (guest.empty()) return call.fail(kUsage, "guest check: no guest is named");
+  if (describing_.size() >= kMaxPending) return call.answer(too_many());
   const auto asked = core_.ticket();
-  describing_.emplace(asked, Protecting{.answer = answer,
-                                        .waive = waives_of(request),
+  describing_.emplace(asked, Protecting{.answer = call.answer,
+                                        .waive = first_waives(call.request.waive),
                                         .checks = guest,
-                                        .host_is_chosen = !text_of(request, "on").empty()});
+                                        .host_is_chosen = !call.request.on.empty()});
   hypervisor_.describe(asked, guest);
 }
 
@@ -131,11 +136,11 @@ void ProtectionRequests::answer_check(const port::ActDone& done, const Protectin
   // With --on the question is about that one definition.
   const auto finish = [this, guest, xml, answer,
                        alone = checking.host_is_chosen](needs::Report report) {
-    if (alone) return answer(reply_with(needs::report_json(report)));
+    if (alone) return answer(reply_with(mapping::write(needs::report_json(report))));
     core_.check_copies(
         {guest, xml}, [answer, report = std::move(report)](const auto& obstacle) mutable {
           if (obstacle) report.refusals.push_back({"other-copy", obstacle->why, obstacle->remedy});
-          answer(reply_with(needs::report_json(report)));
+          answer(reply_with(mapping::write(needs::report_json(report))));
         });
   };
   inspect(inspections_, subject, answer, [this, xml, finish](needs::Report report) {
@@ -184,9 +189,8 @@ void ProtectionRequests::submit_protection(const port::ActDone& done, Protecting
   entry.xml = done.xml;
   if (protecting.declares_disks) entry.local_disks = core::declared_on(core_.sight().self.id);
   entry.wanted = libvirt::is_off(done.state) ? Wanted::stopped : Wanted::running;
-  auto answer = std::move(protecting.answer);
-  if (!report.remarks.empty())
-    answer = with_field(answer, "remarks", needs::findings_json(report.remarks));
+  auto answer =
+      with_notes(std::move(protecting.answer), {.remarks = needs::report_json(report).remarks});
   const auto sight = core_.sight();
   const auto view = sight.loop.member().guest_called(to_uuid(done.guest));
   const bool counted = view && view->entry.wanted == Wanted::running;
@@ -207,13 +211,13 @@ void ProtectionRequests::submit_protection(const port::ActDone& done, Protecting
 control::Answer ProtectionRequests::withdrawn_if_contested(const GuestEntry& guest,
                                                            const control::Answer& answer) {
   return [this, id = guest.guest, name = guest.name, answer](const json::value& reply) {
-    if (reply.at("ok") != true) return answer(reply);
+    if (api::result_in(reply) == nullptr) return answer(reply);
     core_.find_foreign_owner(id, [this, id, name, answer, reply](const Result<std::string>& owner) {
       if (owner && owner.value().empty()) return answer(reply);
       const auto why = owner ? "another domain has protected " + name + " at the same time"
                              : "another domain may protect " + name + ": " + owner.error().message;
       core_.submit(core::Unprotect{{}, id}, [answer, why, name](const json::value& undone) {
-        const auto remedy = undone.at("ok") == true
+        const auto remedy = api::result_in(undone) != nullptr
                                 ? "protect it again, in one domain"
                                 : "run `wardomctl guest unprotect " + name + "`";
         answer(reply_error(kRefused, why + "; " + remedy));
@@ -223,16 +227,17 @@ control::Answer ProtectionRequests::withdrawn_if_contested(const GuestEntry& gue
 }
 
 // What the request does not name stays as it is recorded.
-void ProtectionRequests::set(const json::object& request, const control::Answer& answer) {
-  const auto guest = text_of(request, "guest");
+void ProtectionRequests::set(const Call<api::SetGuest>& call) {
+  const auto& guest = call.request.guest;
   const auto sight = core_.sight();
   const auto& member = sight.loop.member();
   const auto view = member.guest_called(guest);
-  if (!view) return answer(api::error_reply(kFailed, no_guest(guest)));
+  if (!view) return call.answer(api::error_reply(kFailed, no_guest(guest)));
   if (auto more = namesakes_here(sight, guest); !more.empty())
-    return answer(reply_error(kUsage, "guest set: " + more));
-  auto change = checked_change(sight, guest, static_cast<const GuestWishes&>(view->entry), request);
-  if (!change) return answer(reply_error(kUsage, "guest set: " + change.error().message));
+    return call.fail(kUsage, "guest set: " + more);
+  auto change =
+      checked_change(sight, guest, static_cast<const GuestWishes&>(view->entry), call.line);
+  if (!change) return call.fail(kUsage, "guest set: " + change.error().message);
   core::OperatorAsk ask;
   ask.wish = core::Wish::set_guest;
   ask.host = view->owner;  // it takes the change over, or, where there is none, who decides
@@ -242,16 +247,15 @@ void ProtectionRequests::set(const json::object& request, const control::Answer&
   const auto doubt = named[core::GuestChange::kApart] || named[core::GuestChange::kTogether]
                          ? doubt_about_groups(sight, view->entry.guest, ask.change.to.rules)
                          : "";
-  core_.submit_for_domain(std::move(ask), request,
-                          doubt.empty() ? answer : with_field(answer, "warning", doubt.c_str()));
+  core_.submit_for_domain(std::move(ask), call.line, with_notes(call.answer, {.warning = doubt}));
 }
 
-void ProtectionRequests::unprotect(const json::object& request, const control::Answer& answer) {
-  const auto guest = text_of(request, "guest");
+void ProtectionRequests::unprotect(const Call<api::UnprotectGuest>& call) {
+  const auto& guest = call.request.guest;
   const auto sight = core_.sight();
   const auto view = sight.loop.member().guest_called(guest);
-  if (!view) return answer(api::error_reply(kFailed, no_guest(guest)));
-  core_.submit(core::Unprotect{{}, view->entry.guest}, answer);
+  if (!view) return call.answer(api::error_reply(kFailed, no_guest(guest)));
+  core_.submit(core::Unprotect{{}, view->entry.guest}, call.answer);
 }
 
 }  // namespace wardom::daemon

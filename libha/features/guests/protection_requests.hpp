@@ -1,7 +1,6 @@
 // The requests that check, begin, change and end the protection of a guest on this host.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <functional>
 #include <map>
 #include <optional>
@@ -9,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "libha/api/guest_commands.hpp"
 #include "libha/control/control_server.hpp"
 #include "libha/features/core_requests.hpp"
 #include "libha/features/guests/inspect.hpp"
@@ -29,10 +29,10 @@ class ProtectionRequests {
         inspections_(inspections),
         conflict_(std::move(conflict)) {}
 
-  void check(const boost::json::object& request, const control::Answer& answer);
-  void protect(const boost::json::object& request, const control::Answer& answer);
-  void set(const boost::json::object& request, const control::Answer& answer);
-  void unprotect(const boost::json::object& request, const control::Answer& answer);
+  void check(const Call<api::CheckGuest>& call);
+  void protect(const Call<api::ProtectGuest>& call);
+  void set(const Call<api::SetGuest>& call);
+  void unprotect(const Call<api::UnprotectGuest>& call);
   // For a host that is about to protect the guest (copy_search.hpp).
   void show_copy(const Call<api::ShowCopy>& call);
   void on_described(const port::ActDone& done);

@@ -1,7 +1,6 @@
 #include "libha/features/guests/rule_status.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <map>
 #include <set>
 #include <utility>
@@ -117,26 +116,16 @@ std::vector<RuleStatus> all_rules(const Sight& sight) {
 
 }  // namespace
 
-boost::json::value rule_list(const Sight& sight, const boost::json::object& /*request*/) {
-  namespace json = boost::json;
+api::ListRules::Reply rule_list(const Sight& sight) {
   const Names names(sight);
-  const auto or_null = [](const std::string& text) {
-    return text.empty() ? json::value() : json::value(text);
-  };
-  json::array list;
+  api::ListRules::Reply list;
   for (auto& rule : all_rules(sight)) {
+    list.push_back(
+        {rule.kind, rule.name, rule.soft, rule.by, {}, !rule.breach.empty(), rule.breach});
     std::ranges::sort(rule.guests, {}, &Grouped::name);
-    json::array guests;
     for (const auto& guest : rule.guests)
-      guests.push_back(json::object{{"name", guest.name},
-                                    {"host", names.host(guest.runs ? guest.host : kNoHost)}});
-    list.push_back(json::object{{"kind", rule.kind},
-                                {"name", rule.name},
-                                {"soft", rule.soft},
-                                {"apart_by", or_null(rule.by)},
-                                {"guests", std::move(guests)},
-                                {"broken", !rule.breach.empty()},
-                                {"why", or_null(rule.breach)}});
+      list.back().guests.push_back(
+          {guest.name, names.host_name(guest.runs ? guest.host : kNoHost)});
   }
   return list;
 }

@@ -1,16 +1,16 @@
 // Which placement rules the domain's guests have, and which of them are broken now.
 #pragma once
 
-#include <boost/json/value.hpp>
 #include <string>
 #include <vector>
 
+#include "libha/api/rules.hpp"
 #include "libha/features/context.hpp"
 
 namespace wardom::daemon {
 
 // For `guest rules`.
-boost::json::value rule_list(const Sight& sight, const boost::json::object& request);
+api::ListRules::Reply rule_list(const Sight& sight);
 void add_rule_problems(const Sight& sight, std::vector<core::Problem>& list);
 
 // A group of which the guest would be the only member, and that is called like a guest, was

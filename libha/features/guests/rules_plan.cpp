@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "libha/base/input/text.hpp"
-#include "libha/base/json/fields.hpp"
 #include "libha/features/guests/guest_directory.hpp"
 #include "libha/features/guests/guest_names.hpp"
 #include "libha/features/guests/guest_rules.hpp"
@@ -28,50 +27,38 @@ bool is_default(std::string_view key, const json::value& value) {
 
 class RulesPlanner {
  public:
-  RulesPlanner(const Sight& sight, const json::object& request)
+  RulesPlanner(const Sight& sight, const std::vector<api::NamedGuest>& unprotected)
       : sight_(sight), directory_(sight.loop.member().guests()), names_(directory_of(sight)) {
     names_.guest_name = [this](GuestId id) { return directory_.name_if_known(id); };
-    for (const auto& one : list_of(request, "unprotected"))
-      if (const auto* guest = one.if_object())
-        if (const auto bits = parse_bits(text_of(*guest, "uuid")))
-          directory_.add(GuestId{*bits}, {text_of(*guest, "name")});
+    for (const auto& guest : unprotected) directory_.add(guest.uuid, {guest.name});
   }
 
-  json::object plan(const json::array& listed) {
-    const json::object nothing;
-    const auto entry = [&](std::size_t index) -> const json::object& {
-      return listed[index].is_object() ? listed[index].get_object() : nothing;
-    };
-    for (std::size_t index = 0; index < listed.size(); ++index) identify(index, entry(index));
-    json::array guests;
+  api::RulesPlan plan(const std::vector<api::WantedRules>& listed) {
+    for (std::size_t index = 0; index < listed.size(); ++index) identify(index, listed[index]);
+    std::vector<api::PlannedRules> guests;
     for (const auto& [index, id] : in_order_) {
       auto& guest = directory_.all().at(id);
-      const auto* rules = entry(index).if_contains("rules");
       auto before = api::all_settings(guest.policy, names_);
-      guest.policy = policy_of(
-          index, id, rules != nullptr && rules->is_object() ? rules->get_object() : nothing);
-      guests.push_back(json::object{{"name", directory_.unique_name(id)},
-                                    {"uuid", to_uuid(id)},
-                                    {"protected", guest.is_protected},
-                                    {"before", std::move(before)},
-                                    {"after", api::all_settings(guest.policy, names_)}});
+      guest.policy = policy_of(index, id, listed[index].rules);
+      guests.push_back({directory_.unique_name(id), to_uuid(id), guest.is_protected,
+                        std::move(before), api::all_settings(guest.policy, names_)});
     }
     check_groups();
     check_start_order();
-    if (!faults_.empty()) return {{"faults", std::move(faults_)}};
-    return {{"guests", std::move(guests)}};
+    if (!faults_.empty()) return {.faults = std::move(faults_)};
+    return {.guests = std::move(guests)};
   }
 
  private:
   void report(std::size_t index, std::string_view key, const std::string& what) {
     if (faults_.size() < kMaxConfigProblems)
-      faults_.push_back(
-          json::object{{"index", index}, {"key", key}, {"what", input::as_utf8(what)}});
+      faults_.push_back({index, std::string(key), input::as_utf8(what)});
   }
 
-  void identify(std::size_t index, const json::object& entry) {
-    const char* key = text_of(entry, "uuid").empty() ? "name" : "uuid";
-    const auto id = directory_.find(text_of(entry, key));
+  void identify(std::size_t index, const api::WantedRules& entry) {
+    const auto by = entry.uuid.empty() ? &api::WantedRules::name : &api::WantedRules::uuid;
+    const auto& key = mapping::key_of(by);
+    const auto id = directory_.find(entry.*by);
     if (!id) return report(index, key, id.error().message);
     if (!indexes_.emplace(id.value(), index).second)
       return report(index, key, "this guest is listed twice; merge the two entries");
@@ -83,7 +70,7 @@ class RulesPlanner {
     GuestWishes policy;
     for (const auto& [key, value] : rules) {
       if (is_default(key, value)) continue;
-      if (key == "after" && value.is_array()) {
+      if (key == after_key_ && value.is_array()) {
         take_after(index, id, value.get_array(), policy);
         continue;
       }
@@ -98,16 +85,16 @@ class RulesPlanner {
 
   void take_after(std::size_t index, GuestId id, const json::array& names, GuestWishes& policy) {
     if (names.size() > kMaxAfter)
-      return report(index, "after", "has more than " + std::to_string(kMaxAfter) + " guests");
+      return report(index, after_key_, "has more than " + std::to_string(kMaxAfter) + " guests");
     for (const auto& name : names) {
       const auto other = directory_.find(name.is_string() ? std::string(name.get_string()) : "");
       if (!other)
-        report(index, "after", other.error().message);
+        report(index, after_key_, other.error().message);
       else if (other.value() == id)
-        report(index, "after", "names the guest itself; take it out");
+        report(index, after_key_, "names the guest itself; take it out");
       else if (!directory_.all().at(other.value()).is_protected &&
                !indexes_.contains(other.value()))
-        report(index, "after",
+        report(index, after_key_,
                directory_.unique_name(other.value()) + " is not protected; list it too");
       else if (std::ranges::count(policy.after, other.value()) == 0)
         policy.after.push_back(other.value());
@@ -126,11 +113,11 @@ class RulesPlanner {
       for (const auto& rules = directory_.all().at(id).policy.rules;
            const auto& group : rules.apart) {
         if (const auto fault = overfull_group(sight_, group, sizes[group], rules); !fault.empty()) {
-          report(index, "apart", fault);
+          report(index, api::setting_key(core::GuestChange::kApart), fault);
           sizes[group] = 0;
         }
         if (const auto both = std::exchange(in_both[{rules.together, group}], {}); both.size() > 1)
-          report(index, "together",
+          report(index, api::setting_key(core::GuestChange::kTogether),
                  with_and_apart_text(directory_.unique_name(both[both[0] == id ? 1 : 0]),
                                      rules.together, group));
       }
@@ -169,7 +156,7 @@ class RulesPlanner {
       if (indexes_.contains(at->first)) index = indexes_.at(at->first);
       if (++named <= kMostNamed) text += directory_.unique_name(at->first) + " after ";
     }
-    report(index, "after",
+    report(index, after_key_,
            "these guests would wait for each other: " + text +
                (named > kMostNamed ? "... after " : "") + directory_.unique_name(again) +
                "; take one of these out");
@@ -180,32 +167,30 @@ class RulesPlanner {
   api::Directory names_;
   std::map<GuestId, std::size_t> indexes_;  // of the listed guests, in the request
   std::vector<std::pair<std::size_t, GuestId>> in_order_;
-  json::array faults_;
+  std::vector<api::RuleFault> faults_;
+  const char* after_key_{api::setting_key(core::GuestChange::kAfter)};
 };
 
 }  // namespace
 
-json::value export_rules(const Sight& sight, const json::object& /*request*/) {
-  const auto names = directory_of(sight);
-  json::array guests;
-  for (const auto& view : guests_by_name(sight)) {
+api::ExportedRules export_rules(const Sight& sight) {
+  const auto views = guests_by_name(sight);
+  const GuestDirectory directory(views);
+  auto names = directory_of(sight);
+  names.guest_name = [&](GuestId id) { return directory.name_if_known(id); };
+  api::ExportedRules exported{sight.config.cluster.name,
+                              sight.config.find_domain(sight.self.domain)->name};
+  for (const auto& view : views) {
     const auto& entry = view.entry;
-    guests.push_back(
-        json::object{{"name", input::as_utf8(entry.name)},
-                     {"uuid", to_uuid(entry.guest)},
-                     {"manager", entry.manager == Manager::pacemaker ? "pacemaker" : "wardom"},
-                     {"wanted", entry.wanted == Wanted::running ? "running" : "stopped"},
-                     {"has_owner", view.owner != kNoHost},
-                     {"waive", json::value_from(entry.waived)},
-                     {"rules", api::own_settings(entry, names)}});
+    exported.guests.push_back({input::as_utf8(entry.name), to_uuid(entry.guest), entry.manager,
+                               entry.wanted, view.owner != kNoHost, entry.waived,
+                               api::own_settings(entry, names)});
   }
-  return json::object{{"cluster", sight.config.cluster.name},
-                      {"domain", sight.config.find_domain(sight.self.domain)->name},
-                      {"guests", std::move(guests)}};
+  return exported;
 }
 
-json::value plan_rules(const Sight& sight, const json::object& request) {
-  return RulesPlanner(sight, request).plan(list_of(request, "guests"));
+api::RulesPlan plan_rules(const Sight& sight, const api::RulesPlanRequest& request) {
+  return RulesPlanner(sight, request.unprotected).plan(request.guests);
 }
 
 }  // namespace wardom::daemon

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "libha/admin/rules/apply.hpp"
-#include "libha/base/json/fields.hpp"
 
 namespace wardom::rules {
 namespace {
@@ -22,19 +21,19 @@ struct LaggingDaemon {
   control::Answer answer(const json::object& request) {
     const std::lock_guard lock(mutex);
     control::Answer reply;
-    if (text_of(request, "do") == "guest-set") {
-      const auto guest = text_of(request, "guest");
+    if (request.at("do") == "guest-set") {
+      const std::string guest(request.at("guest").as_string());
       if (guest == "refused") return reply;
-      stored[guest] = number_of<int>(request, "priority");
+      stored[guest] = request.at("priority").to_number<int>();
       polls_until_shown = 3;
     } else {
       if (--polls_until_shown <= 0) shown = stored;
-      json::array guests;
-      for (const auto& one : list_of(request, "guests"))
-        guests.push_back(
-            json::object{{"before", with_priority(shown[text_of(one.as_object(), "uuid")])},
-                         {"after", one.at("rules")}});
-      reply.result = json::object{{"guests", std::move(guests)}};
+      const auto asked = mapping::read<api::RulesPlanRequest>(request).value();
+      api::RulesPlan plan;
+      plan.guests.emplace();
+      for (const auto& one : asked.guests)
+        plan.guests->push_back({.before = with_priority(shown[one.uuid]), .after = one.rules});
+      reply.result = mapping::write(plan);
     }
     reply.exit_code = kDone;
     return reply;

@@ -2,26 +2,13 @@
 
 namespace wardom::needs {
 
-namespace json = boost::json;
-
-json::array findings_json(const std::vector<Finding>& findings) {
-  json::array list;
-  for (const auto& one : findings)
-    list.push_back(json::object{{"id", one.id},
-                                {"why", one.why},
-                                {"fix", one.fix.empty() ? json::value() : json::value(one.fix)}});
-  return list;
-}
-
-json::object report_json(const Report& report) {
-  json::array needs;
+api::GuestReport report_json(const Report& report) {
+  api::GuestReport shown{report.name, report.refusals.empty()};
+  for (const auto& one : report.refusals) shown.refusals.push_back({one.id, one.why, one.fix});
+  for (const auto& one : report.remarks) shown.remarks.push_back({one.id, one.why, one.fix});
   for (const auto& one : report.needs)
-    if (!one.starts_with(need::kChecked)) needs.emplace_back(one);
-  return {{"guest", report.name},
-          {"accepted", report.refusals.empty()},
-          {"refusals", findings_json(report.refusals)},
-          {"remarks", findings_json(report.remarks)},
-          {"needs", std::move(needs)}};
+    if (!one.starts_with(need::kChecked)) shown.needs.push_back(one);
+  return shown;
 }
 
 }  // namespace wardom::needs

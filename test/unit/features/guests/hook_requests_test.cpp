@@ -19,11 +19,12 @@ struct HookRig : TwoHosts {
 
   void ask() {
     answer = nullptr;
-    hook.may_start({{"guest", to_uuid(domain.guests[0].id)},
-                    {"name", "g1"},
-                    {"op", "prepare"},
-                    {"everywhere", true}},
-                   [this](boost::json::value reply) { answer = std::move(reply); });
+    const boost::json::object line{{"guest", to_uuid(domain.guests[0].id)},
+                                   {"name", "g1"},
+                                   {"op", "prepare"},
+                                   {"everywhere", true}};
+    hook.may_start({mapping::read<api::HookRequest>(line).value(), line,
+                    [this](boost::json::value reply) { answer = std::move(reply); }});
     hook.tick();
   }
   void wait(Duration time) {
