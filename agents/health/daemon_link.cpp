@@ -40,6 +40,9 @@ void DaemonLink::send_waiting() {
 void DaemonLink::take(const control::Answer& answer, std::size_t actions_sent) {
   using core::Severity;
   if (answer.heard != control::Heard::answer) return tell(Severity::warning, answer.error);
+  if (answer.error_id == ErrorId::bad_request)
+    return tell(Severity::warning, "wardomd refuses the report: " + answer.error +
+                                       "; are wardom-health and wardomd of the same release?");
   if (answer.exit_code != 0)
     return tell(Severity::warning,
                 answer.error_id == ErrorId::unknown_request
@@ -47,7 +50,7 @@ void DaemonLink::take(const control::Answer& answer, std::size_t actions_sent) {
                     : "wardomd refuses the report: " + answer.error);
   actions_.erase(actions_.begin(), actions_.begin() + static_cast<std::ptrdiff_t>(actions_sent));
   auto guidance = health::guidance_from(answer.result);
-  if (!guidance) return tell(Severity::warning, "wardomd's answer: " + guidance.error().message);
+  if (!guidance) return tell(Severity::warning, guidance.error().message);
   tell(Severity::info, "wardomd takes the reports");
   guide_(std::move(guidance).value());
 }

@@ -11,7 +11,7 @@
 #include "libha/adapters/libvirt/handles.hpp"
 #include "libha/base/proc/process.hpp"
 #include "libha/core/base/result.hpp"
-#include "libha/features/health/protocol/fields.hpp"
+#include "libha/features/health/protocol/plain_text.hpp"
 
 namespace wardom::collector {
 namespace {

@@ -2,8 +2,6 @@
 
 #include <unistd.h>
 
-#include <boost/json/array.hpp>
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <chrono>
 #include <system_error>
@@ -18,24 +16,27 @@ namespace {
 
 constexpr Duration kDiskHungAfter = std::chrono::seconds{30};
 
-std::set<std::string> worked_in(const boost::json::object& kept) {
-  std::set<std::string> names;
-  if (const auto* list = kept.if_contains("worked"); list != nullptr && list->is_array())
-    for (const auto& name : list->get_array())
-      if (name.is_string()) names.emplace(name.get_string());
-  return names;
+// A report, in the form in which wardomd gets it, and the parts that have worked.
+struct FindingsFile {
+  health::Report report;
+  std::vector<std::string> worked;
+};
+BOOST_DESCRIBE_STRUCT(FindingsFile, (), (report, worked))
+void json_keys(mapping::Keys<FindingsFile>& keys) {
+  const auto command = [](const FindingsFile&) { return std::string(api::ReportHealth::kName); };
+  keys.may_lack()
+      .tolerate_wrong_values()
+      .derive_before(&FindingsFile::report, "do", command)
+      .flatten(&FindingsFile::report);
 }
 
-// The file holds a report, in the form in which wardomd gets it, and the list "worked".
 Result<core::HostHealth> read_findings(const std::filesystem::path& file, core::HostJudge& judge) {
   if (::access(file.c_str(), F_OK) != 0) return core::HostHealth{};
-  boost::system::error_code error;
-  const auto value = boost::json::parse(proc::read_file(file.string()).value_or(""), error);
-  if (!error && value.is_object())
-    if (auto report = health::report_from(value.get_object())) {
-      judge.restore_worked(worked_in(value.get_object()));
-      return report.value().health;
-    }
+  if (const auto kept = mapping::parse<FindingsFile>(proc::read_file(file.string()).value_or(""))) {
+    const auto& [report, worked] = kept.value();
+    judge.restore_worked({worked.begin(), worked.end()});
+    return health::bounded(report).health;
+  }
   return failure(file.string() + " is damaged: findings from before this start are lost");
 }
 
@@ -43,8 +44,8 @@ Result<void> write_findings(const std::filesystem::path& file, const core::HostH
                             const std::set<std::string>& worked) {
   std::error_code told_by_the_write;
   std::filesystem::create_directories(file.parent_path(), told_by_the_write);
-  auto kept = health::report_request({.health = health});
-  kept["worked"] = boost::json::array(worked.begin(), worked.end());
+  const auto kept = mapping::write(
+      FindingsFile{health::bounded(health::Report{health}), {worked.begin(), worked.end()}});
   return proc::replace_file(file.string(), boost::json::serialize(kept) + "\n", proc::Flush::all);
 }
 

@@ -29,14 +29,20 @@ std::string readings_of(const core::Part& part) {
   return printable(joined(words));
 }
 
-boost::json::object part_json(const std::string& source, const core::Part& part) {
-  boost::json::object measures;
-  for (const auto& measure : part.measures) measures[measure.metric.name] = measure.value;
-  return {{"source", source},    {"component", to_text(part.component)},
-          {"name", part.name},   {"serial", part.serial},
-          {"model", part.model}, {"condition", condition_word(part.condition)},
-          {"says", part.says},   {"measures", measures}};
-}
+struct PrintedPart {
+  std::string source, component, name, serial, model, condition, says;
+  boost::json::object measures{};
+};
+BOOST_DESCRIBE_STRUCT(PrintedPart, (),
+                      (source, component, name, serial, model, condition, says, measures))
+
+struct PrintedLook {
+  core::HealthState state;
+  std::vector<core::Finding> findings;
+  std::vector<health::SourceState> sources;
+  std::vector<PrintedPart> parts{};
+};
+BOOST_DESCRIBE_STRUCT(PrintedLook, (), (state, findings, sources, parts))
 
 }  // namespace
 
@@ -66,15 +72,16 @@ std::string look_text(const Look& look) {
 }
 
 std::string look_json(const Look& look) {
-  auto report = health::report_request({.health = look.health, .sources = look.sources});
-  boost::json::array parts;
+  const auto report = health::bounded(health::Report{look.health, look.sources});
+  PrintedLook printed{report.health.state, report.health.findings, report.sources};
   for (const auto& sample : look.samples)
-    for (const auto& part : sample.parts) parts.push_back(part_json(sample.source, part));
-  return boost::json::serialize(boost::json::object{{"state", report["state"]},
-                                                    {"findings", report["findings"]},
-                                                    {"sources", report["sources"]},
-                                                    {"parts", parts}}) +
-         "\n";
+    for (const auto& part : sample.parts) {
+      printed.parts.push_back({sample.source, to_text(part.component), part.name, part.serial,
+                               part.model, condition_word(part.condition), part.says});
+      for (const auto& measure : part.measures)
+        printed.parts.back().measures[measure.metric.name] = measure.value;
+    }
+  return boost::json::serialize(mapping::write(printed)) + "\n";
 }
 
 }  // namespace wardom::collector

@@ -19,6 +19,14 @@ struct EvaluateOptions {
   bool as_json{false};
 };
 
+struct EvaluatedModel {
+  Evaluation evaluation;
+  bool outside_fit;
+  std::string model, made, credit;
+};
+BOOST_DESCRIBE_STRUCT(EvaluatedModel, (), (evaluation, outside_fit, model, made, credit))
+void json_keys(mapping::Keys<EvaluatedModel>& keys) { keys.flatten(&EvaluatedModel::evaluation); }
+
 int evaluate_drives(const EvaluateOptions& options) {
   const auto chosen = chosen_model(options.model);
   if (!chosen) return fail(kUsage, chosen.error().message);
@@ -42,12 +50,8 @@ int evaluate_drives(const EvaluateOptions& options) {
         "\nDrives: " + drives_text(fair.drives) +
         (fair.outside_fit ? ", outside the fit\n\n" : ", to which it was fitted\n\n") +
         evaluation_text(evaluation));
-  auto result = evaluation_json(evaluation);
-  result["outside_fit"] = fair.outside_fit;
-  result["model"] = name;
-  result["made"] = file.made;
-  result["credit"] = file.credit;
-  return print_result(boost::json::serialize(result) + "\n");
+  const EvaluatedModel result{evaluation, fair.outside_fit, name, file.made, file.credit};
+  return print_result(boost::json::serialize(mapping::write(result)) + "\n");
 }
 
 }  // namespace

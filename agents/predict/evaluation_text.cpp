@@ -54,18 +54,19 @@ std::string evaluation_text(const Evaluation& evaluation, const Evaluation* pres
   return caught.print(paint) + "\n" + bands.print(paint);
 }
 
-boost::json::object evaluation_json(const Evaluation& evaluation) {
-  boost::json::array bands;
-  for (const auto& band : evaluation.bands)
-    bands.push_back(boost::json::object{{"risk_from", band.from},
-                                        {"share_of_time", rounded_share(band.share_of_time)},
-                                        {"predicted", rounded_share(band.predicted)},
-                                        {"observed", rounded_share(band.observed)}});
-  return {{"drives", evaluation.drives},
-          {"failures", evaluation.failures},
-          {"caught_at", caught_json(evaluation.model)},
-          {"plain_rule_caught_at", caught_json(evaluation.plain_rule)},
-          {"calibration", std::move(bands)}};
+void json_keys(mapping::Keys<RiskBand>& keys) {
+  keys.rename(&RiskBand::from, "risk_from")
+      .derive("share_of_time", [](const RiskBand& of) { return rounded_share(of.share_of_time); })
+      .derive("predicted", [](const RiskBand& of) { return rounded_share(of.predicted); })
+      .derive("observed", [](const RiskBand& of) { return rounded_share(of.observed); });
+}
+
+void json_keys(mapping::Keys<Evaluation>& keys) {
+  keys.rename(&Evaluation::bands, "calibration")
+      .derive_before(&Evaluation::bands, "caught_at",
+                     [](const Evaluation& of) { return caught_json(of.model); })
+      .derive_before(&Evaluation::bands, "plain_rule_caught_at",
+                     [](const Evaluation& of) { return caught_json(of.plain_rule); });
 }
 
 }  // namespace wardom::predict

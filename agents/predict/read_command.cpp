@@ -1,7 +1,6 @@
 #include "agents/predict/read_command.hpp"
 
 #include <algorithm>
-#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
 #include <cmath>
@@ -20,8 +19,8 @@
 #include "libha/features/health/bmc/sources.hpp"
 #include "libha/features/health/linux/saved.hpp"
 #include "libha/features/health/model/model_choice.hpp"
-#include "libha/features/health/protocol/fields.hpp"
 #include "libha/features/health/protocol/messages.hpp"
+#include "libha/features/health/protocol/plain_text.hpp"
 
 namespace wardom::predict {
 namespace {
@@ -114,10 +113,6 @@ const char* need_text(core::Need need) {
   return "unknown";
 }
 
-boost::json::value text_or_null(const std::string& text) {
-  return text.empty() ? boost::json::value() : boost::json::value(text);
-}
-
 // Boost would write 37 as 3.7E1.
 boost::json::value number_json(double value) {
   constexpr double kExact = 0x1p53;
@@ -126,33 +121,36 @@ boost::json::value number_json(double value) {
   return value;
 }
 
-boost::json::object part_json(const core::Part& part) {
-  boost::json::object measures;
-  for (const auto& measure : part.measures)
-    measures[measure.metric.name] = number_json(measure.value);
-  return {{"component", to_text(part.component)},
-          {"name", part.name},
-          {"model", text_or_null(part.model)},
-          {"serial", text_or_null(part.serial)},
-          {"condition", condition_text(part.condition)},
-          {"says", text_or_null(part.says)},
-          {"need", need_text(part.need)},
-          {"measures", std::move(measures)}};
+struct PrintedPart {
+  std::string component, name, model, serial, condition, says, need;
+  boost::json::object measures{};
+};
+BOOST_DESCRIBE_STRUCT(PrintedPart, (),
+                      (component, name, model, serial, condition, says, need, measures))
+void json_keys(mapping::Keys<PrintedPart>& keys) {
+  keys.null_if_default(&PrintedPart::model, &PrintedPart::serial, &PrintedPart::says);
 }
 
+struct PrintedVerdict {
+  core::HealthState state;
+  std::string why;
+  std::vector<core::Finding> findings;
+  std::vector<PrintedPart> parts;
+  std::vector<std::string> rejected;
+};
+BOOST_DESCRIBE_STRUCT(PrintedVerdict, (), (state, why, findings, parts, rejected))
+void json_keys(mapping::Keys<PrintedVerdict>& keys) { keys.null_if_default(&PrintedVerdict::why); }
+
 std::string judged_json(const Judged& judged) {
-  boost::json::array findings;
-  for (const auto& finding : judged.health.findings)
-    findings.emplace_back(health::to_json(finding));
-  boost::json::array parts;
-  for (const auto& part : judged.parts) parts.emplace_back(part_json(part));
-  const boost::json::object all{
-      {"state", to_text(judged.health.state)},
-      {"why", text_or_null(judged.why)},
-      {"findings", std::move(findings)},
-      {"parts", std::move(parts)},
-      {"rejected", boost::json::array(judged.rejected.begin(), judged.rejected.end())}};
-  return boost::json::serialize(all) + "\n";
+  PrintedVerdict all{judged.health.state, judged.why, judged.health.findings, {}, judged.rejected};
+  for (auto& finding : all.findings) finding = health::bounded(std::move(finding));
+  for (const auto& part : judged.parts) {
+    all.parts.push_back({to_text(part.component), part.name, part.model, part.serial,
+                         condition_text(part.condition), part.says, need_text(part.need)});
+    for (const auto& measure : part.measures)
+      all.parts.back().measures[measure.metric.name] = number_json(measure.value);
+  }
+  return boost::json::serialize(mapping::write(all)) + "\n";
 }
 
 std::string measures_text(const core::Part& part) {

@@ -1,5 +1,6 @@
 // wardom-predict score-disks: a risk for each reading.
 #include <array>
+#include <boost/json/serialize.hpp>
 #include <charconv>
 #include <chrono>
 #include <deque>
@@ -9,6 +10,7 @@
 #include "agents/predict/command_inputs.hpp"
 #include "agents/predict/disk_commands.hpp"
 #include "agents/predict/drive_table.hpp"
+#include "libha/base/json/mapping.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/health/disk_model.hpp"
 
@@ -20,6 +22,12 @@ struct ScoreOptions {
   std::string model{};
   bool as_json{false};
 };
+
+struct Scores {
+  std::int64_t within_s{std::chrono::seconds{core::kDiskHorizon}.count()};
+  std::vector<double> risks{};
+};
+BOOST_DESCRIBE_STRUCT(Scores, (), (within_s, risks))
 
 int score_disks(const ScoreOptions& options) {
   const auto chosen = chosen_model(options.model);
@@ -41,9 +49,9 @@ int score_disks(const ScoreOptions& options) {
   if (!read) return fail(kUsage, read.error().message);
   if (!options.as_json) return print_result(risks);
   if (!risks.empty()) risks.pop_back();
-  const auto seconds = std::chrono::seconds{core::kDiskHorizon}.count();
-  return print_result(R"({"within_s":)" + std::to_string(seconds) + R"(,"risks":[)" + risks +
-                      "]}\n");
+  // The risks go in as text, with the digits that they have without --json.
+  auto scores = boost::json::serialize(mapping::write(Scores{})) + "\n";
+  return print_result(scores.insert(scores.rfind(']'), risks));
 }
 
 }  // namespace

@@ -39,6 +39,10 @@ struct TrainOutcome {
   std::optional<Evaluation> held_out{};
   std::optional<Evaluation> present{};
 };
+BOOST_DESCRIBE_STRUCT(TrainOutcome, (), (result, why, held_out, present))
+void json_keys(mapping::Keys<TrainOutcome>& keys) {
+  keys.omit_default(&TrainOutcome::held_out, &TrainOutcome::present);
+}
 
 int print_outcome(const TrainOptions& options, const TrainOutcome& outcome) {
   if (!options.as_json) {
@@ -47,10 +51,7 @@ int print_outcome(const TrainOptions& options, const TrainOutcome& outcome) {
         (outcome.held_out ? evaluation_text(*outcome.held_out, present) + "\n" : "") + outcome.why +
         "\n");
   }
-  boost::json::object result{{"result", outcome.result}, {"why", outcome.why}};
-  if (outcome.held_out) result["held_out"] = evaluation_json(*outcome.held_out);
-  if (outcome.present) result["present"] = evaluation_json(*outcome.present);
-  return print_result(boost::json::serialize(result) + "\n");
+  return print_result(boost::json::serialize(mapping::write(outcome)) + "\n");
 }
 
 // For the timer this is the usual case, and no failure.

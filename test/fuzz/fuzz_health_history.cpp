@@ -25,8 +25,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   WARDOM_CHECK(event_text(event.kind, record).size() <= kMaxStoredTextBytes);
   if (!record.is_object()) return 0;
   if (const auto query = query_from(record.get_object()))
-    WARDOM_CHECK(query_from(to_json(query.value())).has_value());
+    WARDOM_CHECK(query_from(wardom::mapping::write_object(query.value())).has_value());
+  const auto answer = wardom::mapping::read<wardom::api::History>(record);
+  if (!answer) return 0;
   for (const auto show : {Show::series, Show::points, Show::events})
-    WARDOM_CHECK(merge(show, {record, record}).contains("known"));
+    WARDOM_CHECK(merge(show, {answer.value(), answer.value()}).known == answer.value().known);
   return 0;
 }

@@ -153,7 +153,7 @@ void add_history_command(CLI::App& app, const std::string& socket, int& exit_cod
   command->add_option("--until", given->until, "Likewise; default: now");
   command->add_option("--step", given->step, "Between the points of an export, such as 1m");
   command->add_option("--file", given->file, "Read this history file, and ask no daemon");
-  add_json_flag(*command, given->as_json);
+  add_json_flag<past::ExportedListing, past::ExportedSeries>(*command, given->as_json);
   command->add_flag("--csv", given->as_csv, "A table for spreadsheets")->excludes("--json");
   command->callback(
       [given, &socket, &exit_code] { exit_code = past::run_history(socket, *given); });

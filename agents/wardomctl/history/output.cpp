@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/json.hpp>
 #include <charconv>
 #include <cstring>
 #include <map>
@@ -13,16 +12,13 @@
 #include "agents/wardomctl/history/times.hpp"
 #include "libha/base/text/csv.hpp"
 #include "libha/core/base/step.hpp"
+#include "libha/features/health/store/event_table.hpp"
 
 namespace wardom::ctl::past {
 namespace {
 
-namespace json = boost::json;
-using health_query::field_at;
 using health_query::Query;
 using health_query::Summary;
-using health_query::text_at;
-using health_query::whole_at;
 
 constexpr std::size_t kShownEvents = 50;
 constexpr std::size_t kShortIdBytes = 8;
@@ -38,39 +34,38 @@ std::string period_text(std::int64_t since_ms, std::int64_t until_ms) {
 
 TextCell figure_cell(double value) { return {short_number(value), Colour::none, true}; }
 
-std::string series_table(json::array series, const Paint& paint) {
-  std::ranges::sort(series, [](const json::value& a, const json::value& b) {  // FAN2 before FAN10
-    return ::strverscmp(text_at(a, "name").c_str(), text_at(b, "name").c_str()) < 0;
+std::string series_table(std::vector<api::HistorySeries> series, const Paint& paint) {
+  std::ranges::sort(series, [](const auto& a, const auto& b) {  // FAN2 before FAN10
+    return ::strverscmp(a.name.c_str(), b.name.c_str()) < 0;
   });
   TextTable table({"SERIES", "MIN", "MEAN", "MAX", "UNIT"});
   for (const auto& one : series) {
     const auto summary = health_query::summary_of_entry(one);
-    table.add({{printable(text_at(one, "name"))},
+    table.add({{printable(one.name)},
                figure_cell(summary.min),
                figure_cell(summary.mean),
                figure_cell(summary.max),
-               {printable(text_at(one, "unit"))}});
+               {printable(one.unit)}});
   }
   return table.empty() ? "No samples in this period.\n" : table.print(paint);
 }
 
-std::string lasting_text(const json::value& finding) {
-  if (!field_at(finding, "ended_ms").is_int64()) return " (still so)";
-  return " (until " + local_time(whole_at(finding, "ended_ms")) + ")";
+std::string lasting_text(const api::FindingEnd& finding) {
+  return finding.ended_ms ? " (until " + local_time(*finding.ended_ms) + ")" : " (still so)";
 }
 
 // A recovery is one line: its verdict, or for a guest its last step, or else its first.
-std::vector<std::vector<TextCell>> event_rows(const json::array& events) {
+std::vector<std::vector<TextCell>> event_rows(const std::vector<api::HistoryEvent>& events) {
   std::vector<std::vector<TextCell>> rows;
   std::map<std::string, std::pair<std::size_t, bool>> recoveries;  // its row; it has a verdict
   for (const auto& event : events) {
-    const auto kind = text_at(event, "kind");
-    auto what = text_at(event, "what");
+    const auto& kind = event.kind;
+    auto what = event.what;
     if (kind == "unreadable") continue;
-    if (kind == "finding") what += lasting_text(event);
+    if (event.finding) what += lasting_text(*event.finding);
     if (kind == "recovery") {
-      const auto id = text_at(event, "ref");
-      const auto step = text_at(field_at(event, "record"), "step");
+      const auto& id = event.ref;
+      const auto step = health_store::facts_in(event.record).step;
       what += " (wardomctl timeline " + id.substr(0, kShortIdBytes) + ")";
       const bool proves = core::names_proof(step);
       const auto [known, is_new] = recoveries.try_emplace(id, rows.size(), proves);
@@ -83,7 +78,7 @@ std::vector<std::vector<TextCell>> event_rows(const json::array& events) {
       }
     }
     const bool alarming = kind == "finding" || kind == "fault";
-    rows.push_back({{local_time(whole_at(event, "at_ms"))},
+    rows.push_back({{local_time(event.at_ms)},
                     {printable(kind), alarming ? Colour::warning : Colour::none},
                     {printable(what)}});
   }
@@ -121,17 +116,13 @@ std::string summary_cells(const Summary& summary) {
 
 // ---- JSON ---------------------------------------------------------------------------------------
 
-json::object head_json(const Query& query, const Remarks& remarks) {
-  json::array silent;
-  for (const auto& [host, why] : remarks.silent)
-    silent.push_back(json::object{{"host", host}, {"why", why}});
-  return {{"about", query.about},
-          {"kind", remarks.uuid.empty() ? "host" : "guest"},
-          {"uuid", remarks.uuid.empty() ? json::value() : json::value(remarks.uuid)},
-          {"since_ms", query.since_ms},
-          {"until_ms", query.until_ms},
-          {"silent", std::move(silent)},
-          {"notes", json::array(remarks.notes.begin(), remarks.notes.end())}};
+ExportHead export_head(const Query& query, const Remarks& remarks) {
+  ExportHead head{
+      query.about, remarks.uuid.empty() ? "host" : "guest",     {}, query.since_ms, query.until_ms,
+      {},          {remarks.notes.begin(), remarks.notes.end()}};
+  if (!remarks.uuid.empty()) head.uuid = remarks.uuid;
+  for (const auto& [host, why] : remarks.silent) head.silent.push_back({host, why});
+  return head;
 }
 
 }  // namespace
@@ -173,41 +164,29 @@ std::string listing_csv(const Query& query, const Listing& listing) {
   std::string csv = "kind,time,until,id,what,unit,min,mean,max,readings\n";
   for (const auto& one : listing.series)
     csv += "series," + iso_time(query.since_ms) + "," + iso_time(query.until_ms) + ",," +
-           csv_cell(text_at(one, "name")) + "," + csv_cell(text_at(one, "unit")) + "," +
+           csv_cell(one.name) + "," + csv_cell(one.unit) + "," +
            summary_cells(health_query::summary_of_entry(one)) + "\n";
   for (const auto& event : listing.events)
-    csv += csv_cell(text_at(event, "kind")) + "," + iso_time(whole_at(event, "at_ms")) + "," +
-           (field_at(event, "ended_ms").is_int64() ? iso_time(whole_at(event, "ended_ms")) : "") +
-           "," + csv_cell(text_at(event, "ref")) + "," + csv_cell(text_at(event, "what")) +
-           ",,,,,\n";
+    csv += csv_cell(event.kind) + "," + iso_time(event.at_ms) + "," +
+           (event.finding && event.finding->ended_ms ? iso_time(*event.finding->ended_ms) : "") +
+           "," + csv_cell(event.ref) + "," + csv_cell(event.what) + ",,,,,\n";
   return csv;
 }
 
-json::object series_json(const Query& query, const SeriesData& data, const Remarks& remarks) {
-  json::array points;
+boost::json::object series_json(const Query& query, const SeriesData& data,
+                                const Remarks& remarks) {
+  ExportedSeries result{export_head(query, remarks), data.name, data.unit};
   for (std::size_t index = 0; index < data.curve.points.size(); ++index) {
     const auto& [at_s, summary] = data.curve.points[index];
-    points.push_back(json::object{{"at_ms", at_s * 1000},
-                                  {"step_ms", data.steps_ms[index]},
-                                  {"min", summary.min},
-                                  {"mean", summary.mean},
-                                  {"max", summary.max},
-                                  {"readings", summary.count}});
+    result.points.push_back(
+        {at_s * 1000, data.steps_ms[index], summary.min, summary.mean, summary.max, summary.count});
   }
-  auto result = head_json(query, remarks);
-  result["series"] = data.name;
-  result["unit"] = data.unit;
-  result["points"] = std::move(points);
-  return result;
+  return mapping::write_object(result);
 }
 
-json::object listing_json(const Query& query, const Listing& listing, const Remarks& remarks) {
-  auto result = head_json(query, remarks);
-  result["series"] = listing.series;
-  result["events"] = listing.events;
-  result["more_events"] = listing.more_events;
-  result["unreadable_lines"] = listing.unreadable_lines;
-  return result;
+boost::json::object listing_json(const Query& query, const Listing& listing,
+                                 const Remarks& remarks) {
+  return mapping::write_object(ExportedListing{export_head(query, remarks), listing});
 }
 
 }  // namespace wardom::ctl::past

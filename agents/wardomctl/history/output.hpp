@@ -1,7 +1,6 @@
 // History as text for people, as CSV and as JSON.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <string>
 
 #include "agents/wardomctl/history/chart.hpp"
@@ -18,6 +17,39 @@ std::string listing_text(const health_query::Query& query, const Listing& listin
 
 std::string series_csv(const SeriesData& data);
 std::string listing_csv(const health_query::Query& query, const Listing& listing);
+
+struct SilentHost {
+  std::string host;
+  std::string why;
+};
+BOOST_DESCRIBE_STRUCT(SilentHost, (), (host, why))
+
+struct ExportHead {
+  std::string about;
+  std::string kind;  // "host" or "guest"
+  std::optional<std::string> uuid;
+  std::int64_t since_ms, until_ms;
+  std::vector<SilentHost> silent;
+  std::vector<std::string> notes;
+};
+BOOST_DESCRIBE_STRUCT(ExportHead, (), (about, kind, uuid, since_ms, until_ms, silent, notes))
+
+struct ExportedPoint {
+  std::int64_t at_ms, step_ms;
+  double min, mean, max;
+  std::int64_t readings;
+};
+BOOST_DESCRIBE_STRUCT(ExportedPoint, (), (at_ms, step_ms, min, mean, max, readings))
+
+struct ExportedSeries : ExportHead {
+  std::string series;
+  std::string unit;
+  std::vector<ExportedPoint> points{};
+};
+BOOST_DESCRIBE_STRUCT(ExportedSeries, (ExportHead), (series, unit, points))
+
+struct ExportedListing : ExportHead, Listing {};
+BOOST_DESCRIBE_STRUCT(ExportedListing, (ExportHead, Listing), ())
 
 boost::json::object series_json(const health_query::Query& query, const SeriesData& data,
                                 const Remarks& remarks);

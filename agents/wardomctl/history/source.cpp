@@ -1,27 +1,25 @@
 #include "agents/wardomctl/history/source.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <chrono>
 #include <cstdlib>
 #include <filesystem>
 #include <tuple>
 
 #include "libha/base/input/text.hpp"
+#include "libha/control/client/call.hpp"
 #include "libha/control/client/client.hpp"
 #include "libha/features/health/protocol/history_paths.hpp"
 #include "libha/features/health/query/merge.hpp"
 #include "libha/features/health/store/answers.hpp"
+#include "libha/features/health/store/event_table.hpp"
 
 namespace wardom::ctl::past {
 namespace {
 
-namespace json = boost::json;
-using health_query::field_at;
-using health_query::list_at;
+using api::HistoryEvent;
+using health_query::items_of;
 using health_query::Query;
-using health_query::text_at;
-using health_query::whole_at;
 
 constexpr std::chrono::seconds kHistoryTimeout{12};
 
@@ -32,50 +30,48 @@ bool has_local_file() {
   return std::filesystem::exists(health::kHistoryFile, ignored);
 }
 
-Refusal no_single_series(const Query& query, const json::value& answer) {
-  const auto& names = list_at(answer, "candidates");
+Refusal no_single_series(const Query& query, const api::History& answer) {
+  const auto names = items_of(answer.candidates);
   const auto about = input::printable(query.about);
   if (names.empty())
     return {kFailed, about + " has no series with " + quoted(query.series) +
                          " in its name; `wardomctl history " + about + "` lists them"};
-  const auto fitting = whole_at(answer, "fitting");
+  const auto fitting = answer.fitting.value_or(0);
   auto text = quoted(query.series) + " fits " + std::to_string(fitting) + " series of " + about +
               "; name one:";
-  for (const auto& name : names)
-    if (name.is_string()) text += "\n  " + printable(name.get_string());
+  for (const auto& name : names) text += "\n  " + printable(name);
   return {kUsage, fitting > std::ssize(names) ? text + "\n  ..." : text};
 }
 
 // Hosts may have different revisions of a migration's record. And wardomd records an action of
 // wardom-health once more, as an event of the host.
-json::array without_repetitions(std::vector<json::value> events) {
+std::vector<HistoryEvent> without_repetitions(std::vector<HistoryEvent> events) {
   constexpr std::int64_t kSameActionMs = 600'000;
-  std::ranges::sort(events, {}, [](const json::value& event) {
-    return std::tuple(whole_at(event, "at_ms"), whole_at(event, "seq"), whole_at(event, "id"));
+  std::ranges::sort(events, {}, [](const HistoryEvent& event) {
+    return std::tuple(event.at_ms, event.seq, event.id);
   });
-  const auto revision = [](const json::value& event) {
-    return whole_at(field_at(event, "record"), "revision");
+  const auto revision = [](const HistoryEvent& event) {
+    return health_store::facts_in(event.record).revision;
   };
-  std::map<std::string, const json::value*> migrations;
-  std::vector<const json::value*> actions;
+  std::map<std::string, const HistoryEvent*> migrations;
+  std::vector<const HistoryEvent*> actions;
   for (const auto& event : events) {
-    if (text_at(event, "kind") == "action") actions.push_back(&event);
-    if (text_at(event, "kind") != "migration") continue;
-    auto& newest = migrations[text_at(event, "ref")];
+    if (event.kind == "action") actions.push_back(&event);
+    if (event.kind != "migration") continue;
+    auto& newest = migrations[event.ref];
     if (newest == nullptr || revision(event) > revision(*newest)) newest = &event;
   }
-  json::array kept;
+  std::vector<HistoryEvent> kept;
   for (const auto& event : events) {
-    const auto tells = [&](const json::value* action) {
-      return std::abs(whole_at(event, "at_ms") - whole_at(*action, "at_ms")) < kSameActionMs &&
-             text_at(event, "what").find(text_at(*action, "what")) != std::string::npos;
+    const auto tells = [&](const HistoryEvent* action) {
+      return std::abs(event.at_ms - action->at_ms) < kSameActionMs &&
+             event.what.find(action->what) != std::string::npos;
     };
-    const auto kind = text_at(event, "kind");
-    if (kind == "migration" && migrations[text_at(event, "ref")] != &event) continue;
+    const auto& kind = event.kind;
+    if (kind == "migration" && migrations[event.ref] != &event) continue;
     if (kind == "event" && std::ranges::any_of(actions, tells)) continue;
-    auto& fields = kept.emplace_back(event).as_object();
-    fields.erase("seq");
-    fields.erase("id");
+    kept.push_back(event);
+    kept.back().id = kept.back().seq = 0;
   }
   return kept;
 }
@@ -93,12 +89,13 @@ SeriesData Source::points(Query query) {
         query.step_ms == 0 ? window_ms : (query.since_ms / window_ms + 1) * window_ms;
     query.until_ms = std::min(end_ms, data.curve.until_ms);
     const auto answer = page(query);
-    if (field_at(answer, "candidates").is_array()) throw no_single_series(query, answer);
-    query.series = data.name = text_at(answer, "series");
-    data.unit = text_at(answer, "unit");
-    data.curve.step_ms = std::max<std::int64_t>(whole_at(answer, "step_ms"), 1000);
-    data.curve.interval_ms = whole_at(answer, "interval_ms");
-    for (const auto& value : list_at(answer, "points")) {
+    if (answer.candidates) throw no_single_series(query, answer);
+    if (const auto* name = std::get_if<std::string>(&answer.series))
+      query.series = data.name = *name;
+    data.unit = answer.unit.value_or("");
+    data.curve.step_ms = std::max<std::int64_t>(answer.step_ms, 1000);
+    data.curve.interval_ms = answer.interval_ms.value_or(0);
+    for (const auto& value : items_of(answer.points)) {
       const auto point = health_query::point_from(value);
       if (point.summary.count == 0 || point.at_s * 1000 < covered_ms) continue;
       data.curve.points.push_back(point);
@@ -115,66 +112,62 @@ Listing Source::listing(Query query, std::size_t most_events) {
   query.show = health_query::Show::series;
   for (bool more = true; more;) {
     const auto answer = page(query);
-    const auto& series = list_at(answer, "series");
+    const auto series = health_query::listed_series(answer);
     for (const auto& one : series)
-      listing.series.push_back(health_query::series_entry(
-          text_at(one, "name"), text_at(one, "unit"), health_query::summary_of_entry(one)));
-    more = field_at(answer, "more") == true && !series.empty() &&
-           text_at(series.back(), "name") > query.after;
-    if (more) query.after = text_at(series.back(), "name");
+      listing.series.push_back(
+          health_query::series_entry(one.name, one.unit, health_query::summary_of_entry(one)));
+    more = answer.more == true && !series.empty() && series.back().name > query.after;
+    if (more) query.after = series.back().name;
   }
   query.show = health_query::Show::events;
-  std::vector<json::value> events;
+  std::vector<HistoryEvent> events;
   do {
     const auto answer = page(query);
-    const auto& some = list_at(answer, "events");
+    const auto some = items_of(answer.events);
     events.insert(events.end(), some.begin(), some.end());
-    listing.unreadable_lines = whole_at(answer, "unreadable_lines");
-    listing.more_events = field_at(answer, "more") == true && !some.empty();
+    listing.unreadable_lines = answer.unreadable_lines.value_or(0);
+    listing.more_events = answer.more == true && !some.empty();
     if (!listing.more_events) break;
-    query.before_ms = whole_at(some.back(), "at_ms");
-    query.before_id = whole_at(some.back(), "id");
+    query.before_ms = some.back().at_ms;
+    query.before_id = some.back().id;
   } while (events.size() < most_events);
   listing.events = without_repetitions(std::move(events));
   return listing;
 }
 
-json::value Source::page(const Query& query) {
+api::History Source::page(const Query& query) {
   auto answer = file_.empty() ? from_domain(query) : from_file(file_, query);
-  remarks_.uuid = text_at(answer, "uuid");
-  for (const auto& trouble : list_at(answer, "troubles"))
-    if (trouble.is_string()) remarks_.notes.emplace(trouble.get_string());
+  remarks_.uuid = answer.uuid;
+  for (const auto& trouble : items_of(answer.troubles)) remarks_.notes.emplace(trouble);
   return answer;
 }
 
-json::value Source::from_file(const std::string& file, const Query& query) {
+api::History Source::from_file(const std::string& file, const Query& query) {
   auto answer = health_store::answer_from_file(file, query);
   if (!answer) throw Refusal{kFailed, answer.error().message};
-  if (field_at(answer.value(), "known") == true) return std::move(answer).value();
+  if (answer.value().known) return std::move(answer).value();
   throw Refusal{kFailed, file + " is the history of the host " +
-                             quoted(text_at(answer.value(), "file_of")) + " and has no guest " +
+                             quoted(answer.value().file_of.value_or("")) + " and has no guest " +
                              quoted(query.about) +
                              (file_.empty() ? "; start wardomd to ask other hosts"
                                             : "; name that host, or one of its guests")};
 }
 
-json::value Source::from_domain(const Query& query) {
-  auto request = to_json(query);
-  request["do"] = "history";
-  auto reply = ask(socket_, request, kHistoryTimeout);
+api::History Source::from_domain(const Query& query) {
+  const auto reply = control::call<api::GetHistory>(socket_, query, kHistoryTimeout);
   if (reply.heard == control::Heard::nobody && socket_ == kDefaultSocket && has_local_file()) {
     remarks_.notes.insert("wardomd does not run, so only this host's file was read");
     return from_file(health::kHistoryFile, query);
   }
   if (reply.exit_code != kDone) throw Refusal{reply.exit_code, reply.error};
-  std::vector<json::value> answers{reply.result};
+  std::vector<api::History> answers{*reply.reply};
   auto local = query;
-  local.about = text_at(reply.result, "asked");
+  local.about = reply.reply->asked.value_or("");
   std::string reasons;
-  for (const auto& silent : list_at(reply.result, "silent")) {
-    const auto host = text_at(silent, "host");
-    auto why = text_at(silent, "why");
-    if (field_at(silent, "here") == true && has_local_file()) {
+  for (const auto& silent : items_of(reply.reply->silent)) {
+    const auto& host = silent.host;
+    auto why = silent.why;
+    if (silent.here && has_local_file()) {
       auto answer = health_store::answer_from_file(health::kHistoryFile, local);
       if (answer) {
         remarks_.notes.insert("wardom-health does not answer on " + host +
@@ -187,8 +180,8 @@ json::value Source::from_domain(const Query& query) {
     reasons += "\n  " + printable(host) + ": " + printable(why);
     remarks_.silent[host] = why;
   }
-  json::value merged = answers.size() == 1 ? answers[0] : health_query::merge(query.show, answers);
-  if (field_at(merged, "known") == true) return merged;
+  api::History merged = answers.size() == 1 ? answers[0] : health_query::merge(query.show, answers);
+  if (merged.known) return merged;
   if (local.about.empty())
     throw Refusal{kFailed,
                   "each host keeps its own history, and this one gives none; `wardomctl "

@@ -2,9 +2,6 @@
 // from a file that is named.
 #pragma once
 
-#include <boost/json/array.hpp>
-#include <boost/json/object.hpp>
-#include <boost/json/value.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -35,11 +32,12 @@ struct SeriesData {
 };
 
 struct Listing {
-  boost::json::array series{};
-  boost::json::array events{};  // the oldest first
-  bool more_events{false};      // there are older ones in the period
+  std::vector<api::HistorySeries> series{};
+  std::vector<api::HistoryEvent> events{};  // the oldest first
+  bool more_events{false};                  // there are older ones in the period
   std::int64_t unreadable_lines{0};
 };
+BOOST_DESCRIBE_STRUCT(Listing, (), (series, events, more_events, unreadable_lines))
 
 // What the answers have said besides their data.
 struct Remarks {
@@ -61,9 +59,9 @@ class Source {
   [[nodiscard]] const Remarks& remarks() const { return remarks_; }
 
  private:
-  boost::json::value page(const health_query::Query& query);
-  boost::json::value from_file(const std::string& file, const health_query::Query& query);
-  boost::json::value from_domain(const health_query::Query& query);
+  api::History page(const health_query::Query& query);
+  api::History from_file(const std::string& file, const health_query::Query& query);
+  api::History from_domain(const health_query::Query& query);
 
   std::string socket_;
   std::string file_;

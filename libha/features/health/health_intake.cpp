@@ -7,8 +7,6 @@
 #include <utility>
 #include <variant>
 
-#include "libha/core/base/exit_codes.hpp"
-
 namespace wardom::daemon {
 namespace {
 
@@ -51,12 +49,8 @@ HealthIntake::HealthIntake(const Config& config, Hands hands)
       timeout_(kMissedReports * config.health.interval + kReportSlack),
       loss_(config.timing) {}
 
-void HealthIntake::take_report(const Sight& sight, const boost::json::object& request,
-                               const control::Answer& answer) {
-  auto report = health::report_from(request);
-  if (!report)
-    return answer(control::reply_error(kUsage, "health-report: " + report.error().message));
-  report_ = std::move(report).value();
+void HealthIntake::take_report(const Sight& sight, const Call<api::ReportHealth>& call) {
+  report_ = health::bounded(call.request);
   collector_ = wire::Collector::running;
   due_ = sight.loop.now().at + timeout_;
   overdue_ = false;
@@ -69,7 +63,7 @@ void HealthIntake::take_report(const Sight& sight, const boost::json::object& re
                  .recovery = {},
                  .text = std::move(action),
                  .event = core::Event::health_action});
-  answer(control::reply_with(health::to_json(guidance(sight))));
+  call.reply(health::bounded(guidance(sight)));
 }
 
 void HealthIntake::before_turn(std::span<const runtime::Arrival> arrivals) {

@@ -3,16 +3,14 @@
 #pragma once
 
 #include <array>
-#include <boost/json/object.hpp>
 #include <functional>
 #include <optional>
 #include <span>
 #include <vector>
 
-#include "libha/control/control_server.hpp"
-#include "libha/features/context.hpp"
 #include "libha/features/health/beat_loss.hpp"
 #include "libha/features/health/protocol/messages.hpp"
+#include "libha/features/request_parts.hpp"
 #include "libha/wire/health_summary.hpp"
 
 namespace wardom::daemon {
@@ -25,9 +23,7 @@ class HealthIntake {
   };
   HealthIntake(const Config& config, Hands hands);
 
-  // The command "health-report".
-  void take_report(const Sight& sight, const boost::json::object& request,
-                   const control::Answer& answer);
+  void take_report(const Sight& sight, const Call<api::ReportHealth>& call);
   void before_turn(std::span<const runtime::Arrival> arrivals);
   void on_beat(const Beat& beat, Instant now) { loss_.on_beat(beat, now); }
   void every_second(Instant now);

@@ -1,29 +1,22 @@
 #include "libha/features/health/health_views.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <chrono>
 #include <map>
 #include <optional>
 #include <utility>
 
-#include "libha/base/json/fields.hpp"
 #include "libha/base/text/join.hpp"
 #include "libha/features/health/health_intake.hpp"
 #include "libha/features/host_reports.hpp"
-#include "libha/features/request_parts.hpp"
 
 namespace wardom::daemon {
 namespace {
 
-namespace json = boost::json;
 using core::HealthState;
+using HealthPlan = std::vector<api::HealthMove>;
 
 constexpr Duration kHealthAskTimeout = std::chrono::seconds{3};
-
-json::value text_or_null(const std::string& text) {
-  return text.empty() ? json::value(nullptr) : json::value(text);
-}
 
 api::Collector collector_word(wire::Collector collector) {
   if (collector == wire::Collector::running) return api::Collector::running;
@@ -49,80 +42,70 @@ core::HealthView view_of(const Sight& sight, HostId host) {
   return found == hosts.end() ? core::HealthView{host} : *found;
 }
 
-json::array findings_list(const std::vector<core::Finding>& findings) {
-  json::array list;
+std::vector<api::HealthFinding> findings_list(const std::vector<core::Finding>& findings) {
+  std::vector<api::HealthFinding> list;
   for (const auto& finding : findings) {
-    auto object = health::to_json(finding);
-    object.erase("rule");  // only the host itself knows it
-    list.push_back(std::move(object));
+    list.push_back(mapping::WrittenAs<core::Finding>::to(health::bounded(finding)));
+    list.back().rule.reset();  // only the host itself knows it
   }
   return list;
 }
 
 // Where the guests would go of hosts whose evacuation is only advice. One placement for all of
 // them, and none unless somebody asks: it takes the loop's time.
-std::map<HostId, json::array> plans_of(const Sight& sight, const core::DomainHealth& judged) {
+std::map<HostId, HealthPlan> plans_of(const Sight& sight, const core::DomainHealth& judged) {
   const Names names(sight.config, sight.loop.member());
   std::vector<HostId> emptied;
   for (const auto& view : judged.hosts)
     if (view.state == HealthState::evacuating && !view.in_force) emptied.push_back(view.host);
-  std::map<HostId, json::array> plans;
+  std::map<HostId, HealthPlan> plans;
   if (emptied.empty()) return plans;
   for (const auto& one : sight.loop.member().foresee(emptied, sight.loop.now().at))
-    plans[one.from].push_back(
-        json::object{{"guest", one.seeker.name}, {"to", names.host(one.place.target)}});
+    plans[one.from].push_back({one.seeker.name, names.host_name(one.place.target)});
   return plans;
 }
 
-json::object health_object(const Sight& sight, const core::HealthView& view) {
+api::HealthOfHost health_object(const Sight& sight, const core::HealthView& view, HealthPlan plan) {
   const Names names(sight.config, sight.loop.member());
   const auto summary = summary_of(sight, view.host);
-  return {{"name", names.host(view.host)},
-          {"state", to_text(view.state)},
-          {"reported", to_text(view.reported)},
-          {"in_force", view.in_force},
-          {"latched", view.latched},
-          {"probation", view.probation},
-          {"sheds", view.sheds},
-          {"why", text_or_null(names.in_text(view.why))},
-          {"brake", text_or_null(names.in_text(view.brake))},
-          {"collector", summary ? mapping::write(collector_word(summary->collector)) : nullptr},
-          {"findings", findings_list(summary.value_or(wire::HealthSummary{}).findings)},
-          {"findings_omitted", summary ? summary->omitted : 0}};
+  return {.name = names.host_text(view.host),
+          .state = view.state,
+          .reported = view.reported,
+          .in_force = view.in_force,
+          .latched = view.latched,
+          .probation = view.probation,
+          .sheds = view.sheds,
+          .why = names.in_text(view.why),
+          .brake = names.in_text(view.brake),
+          .collector = summary ? std::optional(collector_word(summary->collector)) : std::nullopt,
+          .findings = findings_list(summary.value_or(wire::HealthSummary{}).findings),
+          .findings_omitted = summary ? summary->omitted : 0U,
+          .plan = std::move(plan)};
 }
 
 // `only`: kNoHost for all hosts.
-json::object health_result(const Sight& sight, HostId only, bool with_plans = true) {
+api::Health health_result(const Sight& sight, HostId only, bool with_plans = true) {
   const Names names(sight.config, sight.loop.member());
   const auto judged = judged_health(sight);
-  json::array hosts;
-  auto plans = with_plans ? plans_of(sight, judged) : std::map<HostId, json::array>{};
+  api::Health result{sight.config.health.mode, !sight.loop.member().disarmed(),
+                     sight.loop.now().wall.ms};
+  auto plans = with_plans ? plans_of(sight, judged) : std::map<HostId, HealthPlan>{};
   for (const auto& view : judged.hosts) {
     if (only != kNoHost && view.host != only) continue;
-    hosts.push_back(health_object(sight, view));
-    hosts.back().get_object()["plan"] = std::move(plans[view.host]);
+    result.hosts.push_back(health_object(sight, view, std::move(plans[view.host])));
   }
-  json::array shared;
   for (const auto& cause : judged.shared) {
     if (only != kNoHost && std::ranges::find(cause.hosts, only) == cause.hosts.end()) continue;
-    json::array which;
-    for (const HostId host : cause.hosts) which.push_back(names.host(host));
-    shared.push_back(json::object{{"component", to_text(cause.component)},
-                                  {"hosts", std::move(which)},
-                                  {"what", names.in_text(cause.what)}});
+    result.shared.push_back(
+        {to_text(cause.component), names.host_names(cause.hosts), names.in_text(cause.what)});
   }
-  return {{"mode", to_text(sight.config.health.mode)},
-          {"armed", !sight.loop.member().disarmed()},
-          {"now_ms", sight.loop.now().wall.ms},
-          {"hosts", std::move(hosts)},
-          {"shared", std::move(shared)}};
+  return result;
 }
 
 // "g1, g2 would migrate to n2; g3 would find no place"
-std::string plan_text(const json::array& plan) {
+std::string plan_text(const HealthPlan& plan) {
   std::map<std::string, std::vector<std::string>> by_target;
-  for (const auto& move : plan)
-    by_target[text_of(move.get_object(), "to")].push_back(text_of(move.get_object(), "guest"));
+  for (const auto& move : plan) by_target[move.to.value_or("")].push_back(move.guest);
   std::vector<std::string> parts;
   parts.reserve(by_target.size());
   for (const auto& [to, guests] : by_target)
@@ -140,7 +123,7 @@ std::string verdict_text(const core::HealthView& view) {
 }
 
 core::Problem unhealthy_problem(const Sight& sight, const core::HealthView& view,
-                                const json::array& plan) {
+                                const HealthPlan& plan) {
   const bool ill = view.reported >= HealthState::quarantined;
   const auto& maintenance = sight.loop.member().maintenance(view.host);
   const bool emptied =
@@ -179,34 +162,30 @@ HealthState state_for_pacemaker(const Sight& sight, const core::HealthView& own)
 
 }  // namespace
 
-json::value domain_health(const Sight& sight) { return health_result(sight, kNoHost, false); }
+api::Health domain_health(const Sight& sight) { return health_result(sight, kNoHost, false); }
 
-json::value own_health(const Sight& sight, bool with_plan) {
+api::Health own_health(const Sight& sight, bool with_plan) {
   auto result = health_result(sight, sight.self.id, with_plan);
   if (sight.health == nullptr) return result;
-  auto& host = result.at("hosts").at(0).get_object();
-  host["findings"] = findings_list(sight.health->report().health.findings);
-  host["findings_omitted"] = 0;
-  json::array sources;
-  for (const auto& source : sight.health->report().sources)
-    sources.push_back(health::to_json(source));
-  host["sources"] = std::move(sources);
+  auto& host = result.hosts.at(0);
+  host.findings = findings_list(sight.health->report().health.findings);
+  host.findings_omitted = 0;
+  host.sources = sight.health->report().sources;
   return result;
 }
 
-void show_health(const Sight& sight, Relay* relay, const json::object& request,
-                 const control::Answer& answer) {
-  const auto name = text_of(request, "host");
-  if (name.empty()) return answer(control::reply_with(health_result(sight, kNoHost)));
+void show_health(const Sight& sight, Relay* relay, const Call<api::GetHealth>& call) {
+  const auto& name = call.request.host;
+  if (name.empty()) return call.reply(health_result(sight, kNoHost));
   const auto* host = member_called(sight, name);
-  if (host == nullptr) return answer(no_host(name));
-  if (host->id == sight.self.id) return answer(control::reply_with(own_health(sight, true)));
-  auto known = control::reply_with(health_result(sight, host->id));
-  if (relay == nullptr || !relay->why_unreachable(host->id).empty()) return answer(known);
-  relay->ask(host->id, {{"do", "health-here"}}, kHealthAskTimeout,
-             [answer, known = std::move(known)](const json::value& reply) {
-               const auto* ok = reply.is_object() ? reply.get_object().if_contains("ok") : nullptr;
-               answer(ok != nullptr && *ok == true ? reply : known);
+  if (host == nullptr) return call.answer(no_host(name));
+  if (host->id == sight.self.id) return call.reply(own_health(sight, true));
+  auto known = health_result(sight, host->id);
+  if (relay == nullptr || !relay->why_unreachable(host->id).empty()) return call.reply(known);
+  relay->ask(host->id, api::request_of<api::GetHealthHere>({}), kHealthAskTimeout,
+             [later = call.later(), known = std::move(known)](const boost::json::value& line) {
+               if (api::reply_of_line<api::GetHealthHere>(line)) return later.answer(line);
+               later.reply(known);
              });
 }
 

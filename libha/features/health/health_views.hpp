@@ -2,25 +2,23 @@
 // the findings in words from the hosts' reports. Reads the daemon's state; changes nothing.
 #pragma once
 
-#include <boost/json/object.hpp>
-#include <boost/json/value.hpp>
 #include <map>
 #include <string>
 #include <vector>
 
+#include "libha/api/health.hpp"
 #include "libha/api/hosts.hpp"
 #include "libha/control/relay/relay.hpp"
-#include "libha/features/context.hpp"
+#include "libha/features/request_parts.hpp"
 
 namespace wardom::daemon {
 
 // As `wardomctl health` has it of all hosts, without the plans for their guests.
-boost::json::value domain_health(const Sight& sight);
+api::Health domain_health(const Sight& sight);
 // The same of this host alone, with all its findings and its sources.
-boost::json::value own_health(const Sight& sight, bool with_plan = false);
+api::Health own_health(const Sight& sight, bool with_plan = false);
 // The command "health". One host is asked itself; if it is silent, what is known here is shown.
-void show_health(const Sight& sight, Relay* relay, const boost::json::object& request,
-                 const control::Answer& answer);
+void show_health(const Sight& sight, Relay* relay, const Call<api::GetHealth>& call);
 
 std::map<HostId, core::HealthView> health_by_host(const Sight& sight);
 // For HostGuard.

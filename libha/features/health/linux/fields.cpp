@@ -5,7 +5,7 @@
 
 #include "libha/base/input/text.hpp"
 #include "libha/core/base/number.hpp"
-#include "libha/features/health/protocol/fields.hpp"
+#include "libha/features/health/protocol/plain_text.hpp"
 
 namespace wardom::health_linux {
 

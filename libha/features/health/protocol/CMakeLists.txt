@@ -1,1 +1,1 @@
-wardom_layer(health_protocol SOURCES fields.cpp messages.cpp DEPENDS core input json)
+wardom_layer(health_protocol SOURCES messages.cpp plain_text.cpp DEPENDS api core input json)

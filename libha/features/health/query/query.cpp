@@ -2,50 +2,31 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/json.hpp>
 #include <charconv>
 #include <utility>
-
-#include "libha/base/json/mapping.hpp"
 
 namespace wardom::health_query {
 namespace {
 
-namespace json = boost::json;
-
 constexpr std::int64_t kMaxCount = std::int64_t{1} << 40;
 
-double number_of(const json::value& value) {
-  return value.is_number() ? as_stored(value.to_number<double>()) : 0;
-}
-
-std::int64_t within(const json::value& value, std::int64_t most) {
-  return value.is_int64() ? std::clamp<std::int64_t>(value.get_int64(), 0, most) : 0;
+Summary stored_summary(double min, double mean, double max, std::int64_t count) {
+  return {as_stored(min), as_stored(mean), as_stored(max),
+          std::clamp<std::int64_t>(count, 0, kMaxCount)};
 }
 
 }  // namespace
 
-BOOST_DESCRIBE_ENUM(Show, series, points, events)
-BOOST_DESCRIBE_STRUCT(Query, (),
-                      (show, about, since_ms, until_ms, series, points, step_ms, after, before_ms,
-                       before_id))
-
-static void json_keys(mapping::Keys<Query>& keys) {
-  keys.may_lack()
-      .require(&Query::show)
-      .limit({0, kMaxNameBytes}, &Query::about, &Query::series, &Query::after)
-      .limit({0, kLastSecond * 1000}, &Query::since_ms, &Query::until_ms, &Query::step_ms)
-      .limit({2, kMaxPoints}, &Query::points)
-      .limit({.least = 0}, &Query::before_ms, &Query::before_id);
+Result<void> check_period(const Query& query) {
+  if (query.until_ms > query.since_ms) return success();
+  return failure(R"(in a request for history, "until_ms" must be after "since_ms")");
 }
 
-json::object to_json(const Query& query) { return mapping::write_object(query); }
-
-Result<Query> query_from(const json::object& request) {
+Result<Query> query_from(const boost::json::object& request) {
   auto query = mapping::read<Query>(request);
-  if (query && query.value().until_ms > query.value().since_ms) return query;
-  return failure("in a request for history, " +
-                 (query ? R"("until_ms" must be after "since_ms")" : query.error().message));
+  if (!query) return failure("in a request for history, " + query.error().message);
+  if (const auto period = check_period(query.value()); !period) return period.error();
+  return query;
 }
 
 std::int64_t round_step(std::int64_t least_s) {
@@ -71,31 +52,31 @@ void Summary::add(const Summary& other) {
   count = std::min(total, kMaxCount);
 }
 
-json::array to_json(const Point& point) {
+api::HistoryPoint point_entry(const Point& point) {
   const auto& of = point.summary;
   return {point.at_s, as_stored(of.min), as_stored(of.mean), as_stored(of.max), of.count};
 }
 
-Point point_from(const json::value& value) {
-  const auto* cells = value.if_array();
-  if (cells == nullptr || cells->size() < 5) return {};
-  return {within(cells->at(0), kLastSecond),
-          {number_of(cells->at(1)), number_of(cells->at(2)), number_of(cells->at(3)),
-           within(cells->at(4), kMaxCount)}};
+Point point_from(const api::HistoryPoint& cells) {
+  if (cells.size() < 5) return {};
+  const auto* at_s = std::get_if<std::int64_t>(&cells[0]);
+  const auto* count = std::get_if<std::int64_t>(&cells[4]);
+  if (at_s == nullptr || count == nullptr) return {};
+  const auto real = [&](std::size_t index) {
+    return std::visit([](auto number) { return static_cast<double>(number); }, cells[index]);
+  };
+  return {std::clamp<std::int64_t>(*at_s, 0, kLastSecond),
+          stored_summary(real(1), real(2), real(3), *count)};
 }
 
-json::object series_entry(std::string_view name, std::string_view unit, const Summary& summary) {
-  return {{"name", name},
-          {"unit", unit},
-          {"min", as_stored(summary.min)},
-          {"mean", as_stored(summary.mean)},
-          {"max", as_stored(summary.max)},
-          {"readings", summary.count}};
+api::HistorySeries series_entry(const std::string& name, const std::string& unit,
+                                const Summary& summary) {
+  const auto& [min, mean, max, count] = summary;
+  return {name, unit, as_stored(min), as_stored(mean), as_stored(max), count};
 }
 
-Summary summary_of_entry(const json::value& entry) {
-  return {number_of(field_at(entry, "min")), number_of(field_at(entry, "mean")),
-          number_of(field_at(entry, "max")), within(field_at(entry, "readings"), kMaxCount)};
+Summary summary_of_entry(const api::HistorySeries& entry) {
+  return stored_summary(entry.min, entry.mean, entry.max, entry.readings);
 }
 
 double as_stored(double value) {
@@ -107,26 +88,9 @@ double as_stored(double value) {
   return value;
 }
 
-const json::value& field_at(const json::value& of, std::string_view key) {
-  static const json::value kNull;
-  const auto* value = of.is_object() ? of.get_object().if_contains(key) : nullptr;
-  return value == nullptr ? kNull : *value;
-}
-
-std::string text_at(const json::value& of, std::string_view key) {
-  const auto& value = field_at(of, key);
-  return value.is_string() ? std::string(value.get_string()) : std::string();
-}
-
-std::int64_t whole_at(const json::value& of, std::string_view key) {
-  const auto& value = field_at(of, key);
-  return value.is_int64() ? value.get_int64() : 0;
-}
-
-const json::array& list_at(const json::value& of, std::string_view key) {
-  static const json::array kEmpty;
-  const auto& value = field_at(of, key);
-  return value.is_array() ? value.get_array() : kEmpty;
+std::span<const api::HistorySeries> listed_series(const api::History& answer) {
+  if (const auto* list = std::get_if<std::vector<api::HistorySeries>>(&answer.series)) return *list;
+  return {};
 }
 
 }  // namespace wardom::health_query

@@ -12,7 +12,7 @@
 #include "libha/base/input/text.hpp"
 #include "libha/base/json/lookup.hpp"
 #include "libha/config/values.hpp"
-#include "libha/features/health/protocol/fields.hpp"
+#include "libha/features/health/protocol/plain_text.hpp"
 
 namespace wardom::health {
 namespace {

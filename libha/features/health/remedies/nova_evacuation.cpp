@@ -4,33 +4,42 @@
 #include <boost/json.hpp>
 #include <tuple>
 
-#include "libha/base/json/lookup.hpp"
+#include "libha/base/json/mapping.hpp"
 
 namespace wardom::health {
+namespace {
+
+struct KeptAttempts {
+  std::string id;
+  std::string name;
+  std::optional<unsigned> attempts;
+  bool open{false};
+  std::string error;
+};
+BOOST_DESCRIBE_STRUCT(KeptAttempts, (), (id, name, attempts, open, error))
+void json_keys(mapping::Keys<KeptAttempts>& keys) { keys.may_lack().tolerate_wrong_values(); }
+
+struct AttemptsFile {
+  std::vector<KeptAttempts> instances;
+};
+BOOST_DESCRIBE_STRUCT(AttemptsFile, (), (instances))
+void json_keys(mapping::Keys<AttemptsFile>& keys) { keys.may_lack().tolerate_wrong_values(); }
+
+}  // namespace
 
 std::string serialize_attempts(const AttemptsById& attempts) {
-  boost::json::array list;
+  AttemptsFile file;
   for (const auto& [id, one] : attempts)
-    list.emplace_back(boost::json::object{{"id", id},
-                                          {"name", one.name},
-                                          {"attempts", one.count},
-                                          {"open", one.open},
-                                          {"error", one.error}});
-  return boost::json::serialize(boost::json::object{{"instances", list}}) + "\n";
+    file.instances.push_back({id, one.name, one.count, one.open, one.error});
+  return boost::json::serialize(mapping::write(file)) + "\n";
 }
 
 AttemptsById parse_attempts(const std::string& text) {
-  boost::system::error_code error;
-  const auto document = boost::json::parse(text, error);
   AttemptsById attempts;
-  for (const auto& one : json_lookup::list_at(document, "/instances")) {
-    const auto id = json_lookup::text_at(one, "/id");
-    const auto count = json_lookup::value_at(one, "/attempts").to_number<unsigned>(error);
-    if (id.empty() || error) continue;
-    attempts[id] = {json_lookup::text_at(one, "/name"), count,
-                    json_lookup::value_at(one, "/open") == boost::json::value(true),
-                    json_lookup::text_at(one, "/error")};
-  }
+  if (const auto file = mapping::parse<AttemptsFile>(text))
+    for (const auto& one : file.value().instances)
+      if (!one.id.empty() && one.attempts)
+        attempts[one.id] = {one.name, *one.attempts, one.open, one.error};
   return attempts;
 }
 

@@ -2,38 +2,37 @@
 
 #include <sys/stat.h>
 
-#include <algorithm>
 #include <boost/json.hpp>
 #include <chrono>
 
-#include "libha/base/json/lookup.hpp"
+#include "libha/base/json/core_values.hpp"
 #include "libha/base/proc/process.hpp"
 #include "libha/base/proc/replace_file.hpp"
 #include "libha/features/health/remedies/restart_policy.hpp"
 
 namespace wardom::health {
+namespace {
+
+struct RestartFile {
+  std::vector<WallTime> restarts_ms;
+};
+BOOST_DESCRIBE_STRUCT(RestartFile, (), (restarts_ms))
+
+}  // namespace
 
 std::vector<WallTime> read_restarts(const std::filesystem::path& file) {
   struct stat facts{};
   if (::stat(file.c_str(), &facts) != 0) return {};
-  boost::system::error_code error;
-  const auto document = boost::json::parse(proc::read_file(file).value_or(""), error);
-  const auto* times = json_lookup::value_at(document, "/restarts_ms").if_array();
-  std::vector<WallTime> restarts;
-  if (times != nullptr && std::ranges::all_of(*times, &boost::json::value::is_int64))
-    for (const auto& time : *times) restarts.push_back({time.get_int64()});
-  else
-    restarts.assign(kMaxLibvirtRestarts, {whole_ms(std::chrono::seconds{facts.st_mtime})});
-  return restarts;
+  if (auto kept = mapping::parse<RestartFile>(proc::read_file(file).value_or("")))
+    return kept.value().restarts_ms;
+  return std::vector(kMaxLibvirtRestarts, WallTime{whole_ms(std::chrono::seconds{facts.st_mtime})});
 }
 
 Result<void> write_restarts(const std::filesystem::path& file,
                             const std::vector<WallTime>& restarts) {
-  boost::json::array times;
-  for (const auto at : restarts) times.emplace_back(at.ms);
-  return proc::replace_file(
-      file, boost::json::serialize(boost::json::object{{"restarts_ms", times}}) + "\n",
-      proc::Flush::content);
+  return proc::replace_file(file,
+                            boost::json::serialize(mapping::write(RestartFile{restarts})) + "\n",
+                            proc::Flush::content);
 }
 
 }  // namespace wardom::health

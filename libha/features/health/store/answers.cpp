@@ -66,10 +66,11 @@ std::optional<Subject> subject_called(Database& database, const std::string& abo
                    rows.whole(4)};
   if (bits) return Subject{name, uuid, -1};
   // A guest that has left before samples were taken.
+  const auto named = json::serialize(mapping::write(api::AboutGuest{name}));
   const auto migrated = database.text(
       "SELECT guest FROM events WHERE kind = 'migration' AND guest <> '' AND instr(body, ?) > 0"
       " ORDER BY at_ms DESC LIMIT 1",
-      R"("guest":)" + json::serialize(json::value(name)));
+      named.substr(1, named.size() - 2));  // without its braces
   if (migrated.empty()) return std::nullopt;
   return Subject{name, stored_name(migrated), -1};
 }
@@ -123,15 +124,16 @@ std::int64_t step_for(Period period, std::int64_t points, std::int64_t least_s) 
 }
 
 // Appends the entry unless the list is full.
-bool append_within(json::array& list, std::size_t& bytes, json::object entry) {
-  bytes += json::serialize(entry).size() + kEntrySlackBytes;
+template <class Entry>
+bool append_within(std::vector<Entry>& list, std::size_t& bytes, Entry entry) {
+  bytes += json::serialize(mapping::write(entry)).size() + kEntrySlackBytes;
   if (bytes > health_query::kMaxListBytes && !list.empty()) return false;
   list.push_back(std::move(entry));
   return true;
 }
 
 void answer_series(Database& database, const Subject& subject, const Query& query,
-                   json::object& answer) {
+                   api::History& answer) {
   const auto period = period_of(query);
   const auto& tier = tier_for(database, period, step_for(period, 200, 1));
   Frame all;
@@ -139,7 +141,7 @@ void answer_series(Database& database, const Subject& subject, const Query& quer
     read_frames(database, tier, subject.id, period, [&](std::int64_t, const Frame& frame) {
       for (const auto& entry : frame) add_to_frame(all, entry);
     });
-  json::array list;
+  auto& list = answer.series.emplace<std::vector<api::HistorySeries>>();
   std::size_t bytes = 0;
   bool more = false;
   for (const auto& one : series_of(database, subject, period)) {
@@ -149,20 +151,18 @@ void answer_series(Database& database, const Subject& subject, const Query& quer
         !append_within(list, bytes, health_query::series_entry(one.name, one.unit, found->summary));
     if (more) break;
   }
-  answer["series"] = std::move(list);
-  answer["more"] = more;
+  answer.more = more;
 }
 
 void answer_points(Database& database, const Subject& subject, const Query& query,
-                   json::object& answer) {
+                   api::History& answer) {
   const auto period = period_of(query);
   const auto fitting = series_called(series_of(database, subject, period), query.series);
   if (fitting.size() != 1) {
-    json::array names;
+    auto& names = answer.candidates.emplace();
     for (const auto& one : fitting)
       if (names.size() < kMaxCandidates) names.emplace_back(one.name);
-    answer["candidates"] = std::move(names);
-    answer["fitting"] = std::ssize(fitting);
+    answer.fitting = std::ssize(fitting);
     return;
   }
   const auto& series = fitting.front();
@@ -176,14 +176,13 @@ void answer_points(Database& database, const Subject& subject, const Query& quer
       if (found != frame.end() && found->series == series.id)
         by_time[at_s / step_s * step_s].add(found->summary);
     });
-  json::array points;
+  auto& points = answer.points.emplace();
   for (const auto& [at_s, summary] : by_time)
-    points.push_back(to_json(health_query::Point{at_s, summary}));
-  answer["series"] = series.name;
-  answer["unit"] = series.unit;
-  answer["step_ms"] = step_s * 1000;
-  answer["interval_ms"] = std::clamp<std::int64_t>(series.interval_ms, 0, kDaySeconds * 1000);
-  answer["points"] = std::move(points);
+    points.push_back(health_query::point_entry({at_s, summary}));
+  answer.series = series.name;
+  answer.unit = series.unit;
+  answer.step_ms = step_s * 1000;
+  answer.interval_ms = std::clamp<std::int64_t>(series.interval_ms, 0, kDaySeconds * 1000);
 }
 
 // ---- events -------------------------------------------------------------------------------------
@@ -204,25 +203,23 @@ constexpr const char* kBegunEarlier =
     "kind = 'finding' AND at_ms < ?1 AND (ended_ms IS NULL OR ended_ms >= ?1)";
 constexpr const char* kNewestFirst = " ORDER BY at_ms DESC, id DESC";
 
-json::object event_entry(const Rows& row) {
+api::HistoryEvent event_entry(const Rows& row) {
   const auto kind = stored_name(row.bytes(2));
   const auto body = row.bytes(6);
   auto record = record_of(body);
-  json::object entry{{"id", row.whole(0)},
-                     {"seq", row.whole(1)},
-                     {"kind", kind},
-                     {"at_ms", row.whole(3)},
-                     {"what", kind == "unreadable" ? stored_text(body) : event_text(kind, record)}};
-  if (kind == "finding") entry["ended_ms"] = row.is_null(4) ? json::value() : row.whole(4);
-  if (kind == "recovery" || kind == "migration") entry["ref"] = stored_name(row.bytes(5));
+  api::HistoryEvent entry{row.whole(0), row.whole(1), kind, row.whole(3),
+                          kind == "unreadable" ? stored_text(body) : event_text(kind, record)};
+  if (kind == "finding")
+    entry.finding = api::FindingEnd{row.is_null(4) ? std::nullopt : std::optional(row.whole(4))};
+  if (kind == "recovery" || kind == "migration") entry.ref = stored_name(row.bytes(5));
   if (kind != "unreadable" && body.size() <= kMaxAnsweredRecordBytes)
-    entry["record"] = std::move(record);
+    entry.record = std::move(record);
   return entry;
 }
 
 void answer_events(Database& database, const Subject& subject, const Query& query,
-                   json::object& answer) {
-  json::array list;
+                   api::History& answer) {
+  auto& list = answer.events.emplace();
   std::size_t bytes = 0;
   bool more = false;
   const auto take = [&](const std::string& condition, const auto&... about) {
@@ -236,25 +233,24 @@ void answer_events(Database& database, const Subject& subject, const Query& quer
     take(std::string(kInPeriod) + kOfHost,
          database.whole("SELECT value FROM facts WHERE name = 'host_id'"));
     take(kBegunEarlier);
-    answer["unreadable_lines"] =
+    answer.unreadable_lines =
         database.whole("SELECT entries FROM totals WHERE kind = 'unreadable'");
   } else {
     take(std::string(kInPeriod) + kOfGuest, subject.uuid);
   }
-  answer["events"] = std::move(list);
-  answer["more"] = more;
+  answer.more = more;
 }
 
 }  // namespace
 
-json::object answer_query(Database& database, const Query& query) {
+api::History answer_query(Database& database, const Query& query) {
   const auto subject = subject_called(database, query.about);
-  json::object answer{{"known", subject.has_value()}, {"file_of", host_name(database)}};
+  api::History answer{.known = subject.has_value(), .file_of = host_name(database)};
   if (!subject) return answer;
-  answer["about"] = subject->name;
+  answer.about = subject->name;
   if (!subject->uuid.empty()) {
-    answer["uuid"] = subject->uuid;
-    answer["last_seen_ms"] = subject->last_seen_s * 1000;
+    answer.uuid = subject->uuid;
+    answer.last_seen_ms = subject->last_seen_s * 1000;
   }
   switch (query.show) {
     case health_query::Show::series:
@@ -270,10 +266,10 @@ json::object answer_query(Database& database, const Query& query) {
   return answer;
 }
 
-Result<json::value> answer_from_file(const std::filesystem::path& file, const Query& query) {
+Result<api::History> answer_from_file(const std::filesystem::path& file, const Query& query) {
   try {
     auto database = open_for_reading(file);
-    return json::value(answer_query(database, query));
+    return answer_query(database, query);
   } catch (const StoreFailure& failed) {
     return failure(error_of(file, failed));
   }

@@ -1,7 +1,6 @@
 // Answers a request for history from one file. docs/internals/history.md describes the answers.
 #pragma once
 
-#include <boost/json/value.hpp>
 #include <filesystem>
 
 #include "libha/core/base/result.hpp"
@@ -11,10 +10,10 @@
 namespace wardom::health_store {
 
 // A series that is not found is no error: the answer has "candidates" and no "points".
-boost::json::object answer_query(Database& database, const health_query::Query& query);
+api::History answer_query(Database& database, const health_query::Query& query);
 
 // Only reads, and does not throw. Error: why the file cannot be read, and what to do.
-Result<boost::json::value> answer_from_file(const std::filesystem::path& file,
-                                            const health_query::Query& query);
+Result<api::History> answer_from_file(const std::filesystem::path& file,
+                                      const health_query::Query& query);
 
 }  // namespace wardom::health_store

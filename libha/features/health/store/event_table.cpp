@@ -5,98 +5,121 @@
 #include <set>
 #include <utility>
 
+#include "libha/api/health.hpp"
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/step.hpp"
-#include "libha/features/health/query/query.hpp"
 #include "libha/features/health/store/stored_text.hpp"
 
 namespace wardom::health_store {
+
+BOOST_DESCRIBE_STRUCT(RecordFacts, (),
+                      (recovery, guest, step, text, at_ms, host, id, uuid, from, to, cause, state,
+                       why, asked_at_ms, revision, pause_ms, what, calls_for, old))
+static void json_keys(mapping::Keys<RecordFacts>& keys) { keys.may_lack().tolerate_wrong_values(); }
+
 namespace {
 
 namespace json = boost::json;
-using health_query::field_at;
-using health_query::text_at;
-using health_query::whole_at;
 
 constexpr std::size_t kMaxRecordDepth = 16;
 
-Event own_event(const char* kind, const json::object& record, WallTime at) {
+// Stored ids are digests of these records, so the order of their keys must stay.
+struct FaultRecord {
+  std::string source;
+  core::Component component;
+  std::string part;
+  bool old;
+  std::string what;
+};
+BOOST_DESCRIBE_STRUCT(FaultRecord, (), (source, component, part, old, what))
+
+struct ActionRecord {
+  std::string what;
+};
+BOOST_DESCRIBE_STRUCT(ActionRecord, (), (what))
+
+struct FindingIdentity {
+  core::Component component;
+  std::string part;
+  std::string rule;
+  core::HealthState calls_for;
+};
+BOOST_DESCRIBE_STRUCT(FindingIdentity, (), (component, part, rule, calls_for))
+
+struct FindingRecord {
+  FindingIdentity identity;
+  core::Basis basis;
+  std::string what;
+  std::optional<double> risk{};
+  std::optional<std::int64_t> within_s{};
+};
+BOOST_DESCRIBE_STRUCT(FindingRecord, (), (identity, basis, what, risk, within_s))
+void json_keys(mapping::Keys<FindingRecord>& keys) {
+  keys.omit_default(&FindingRecord::risk, &FindingRecord::within_s)
+      .flatten(&FindingRecord::identity);
+}
+
+Event own_event(const char* kind, const json::value& record, WallTime at) {
   Event event{.kind = kind, .at_ms = at.ms, .body = json::serialize(record)};
   event.id = digest_of(kind + std::to_string(at.ms) + event.body);
   return event;
 }
 
-std::string uuid_at(const json::value& record, const char* key) {
-  const auto bits = parse_bits(text_at(record, key));
+std::string guest_uuid(const std::string& text) {
+  const auto bits = parse_bits(text);
   return bits && !GuestId{*bits}.is_zero() ? to_uuid(*bits) : std::string();
 }
 
-bool has_time(const json::value& record, const char* key) {
-  return field_at(record, key).is_int64() && whole_at(record, key) >= 0;
-}
-
-std::string migration_text(const json::value& record) {
-  const auto to = text_at(record, "to");
-  const auto why = text_at(record, "why");
-  auto text = text_at(record, "guest") + " from " + text_at(record, "from") +
-              (to.empty() ? "" : " to " + to) + " (" + text_at(record, "cause") +
-              "): " + text_at(record, "state");
-  if (field_at(record, "pause_ms").is_int64())
-    text += ", paused for " + std::to_string(whole_at(record, "pause_ms")) + " ms";
-  return why.empty() ? text : text + ": " + why;
+std::string migration_text(const RecordFacts& record) {
+  auto text = record.guest + " from " + record.from +
+              (record.to.empty() ? "" : " to " + record.to) + " (" + record.cause +
+              "): " + record.state;
+  if (record.pause_ms) text += ", paused for " + std::to_string(*record.pause_ms) + " ms";
+  return record.why.empty() ? text : text + ": " + record.why;
 }
 
 }  // namespace
 
 Event fault_event(const std::string& source, const core::FaultEvent& fault, WallTime at) {
-  auto event = own_event("fault",
-                         {{"source", stored_name(source)},
-                          {"component", core::to_text(fault.component)},
-                          {"part", stored_name(fault.part)},
-                          {"old", fault.old},
-                          {"what", stored_text(fault.text)}},
-                         at);
+  const FaultRecord record{stored_name(source), fault.component, stored_name(fault.part), fault.old,
+                           stored_text(fault.text)};
+  auto event = own_event("fault", mapping::write(record), at);
   if (!fault.id.empty()) event.id = digest_of(source + '\n' + fault.id + '\n' + fault.text);
   return event;
 }
 
 Event action_event(const std::string& what, WallTime at) {
-  return own_event("action", {{"what", stored_text(what)}}, at);
+  return own_event("action", mapping::write(ActionRecord{stored_text(what)}), at);
 }
 
 Event finding_event(const core::Finding& finding, WallTime at) {
-  json::object record{{"component", core::to_text(finding.component)},
-                      {"part", stored_name(finding.part)},
-                      {"rule", stored_name(finding.rule)},
-                      {"calls_for", core::to_text(finding.calls_for)}};
-  const auto ref = std::to_string(digest_of(json::serialize(record)));
-  record["basis"] = core::to_text(finding.basis);
-  record["what"] = stored_text(finding.what);
-  if (finding.risk && *finding.risk >= 0 && *finding.risk <= 1) record["risk"] = *finding.risk;
-  if (finding.within) record["within_s"] = whole_ms(*finding.within) / 1000;
-  auto event = own_event("finding", record, at);
-  event.ref = ref;
+  const FindingIdentity identity{finding.component, stored_name(finding.part),
+                                 stored_name(finding.rule), finding.calls_for};
+  FindingRecord record{identity, finding.basis, stored_text(finding.what)};
+  if (finding.risk && *finding.risk >= 0 && *finding.risk <= 1) record.risk = finding.risk;
+  if (finding.within) record.within_s = whole_ms(*finding.within) / 1000;
+  auto event = own_event("finding", mapping::write(record), at);
+  event.ref = std::to_string(digest_of(json::serialize(mapping::write(identity))));
   return event;
 }
 
 Event line_event(std::string_view line, WallTime now) {
   Event event{
       .id = digest_of(line), .kind = "unreadable", .at_ms = now.ms, .body = std::string(line)};
-  const auto record = record_of(line);
-  if (const auto recovery = parse_bits(text_at(record, "recovery"));
-      recovery && has_time(record, "at_ms")) {
+  const auto record = facts_in(record_of(line));
+  if (const auto recovery = parse_bits(record.recovery); recovery && record.at_ms >= 0) {
     const bool of_host = RecoveryId{*recovery}.is_zero();
     event.kind = of_host ? "event" : "recovery";
-    event.at_ms = whole_at(record, "at_ms");
-    event.host = whole_at(record, "host");
-    event.guest = uuid_at(record, "guest");
+    event.at_ms = record.at_ms;
+    event.host = record.host;
+    event.guest = guest_uuid(record.guest);
     if (!of_host) event.ref = to_hex(*recovery);
-  } else if (!text_at(record, "id").empty() && has_time(record, "asked_at_ms")) {
+  } else if (!record.id.empty() && record.asked_at_ms >= 0) {
     event.kind = "migration";
-    event.at_ms = whole_at(record, "asked_at_ms");
-    event.guest = uuid_at(record, "uuid");
-    event.ref = stored_name(text_at(record, "id"));
-    event.revision = whole_at(record, "revision");
+    event.at_ms = record.asked_at_ms;
+    event.guest = guest_uuid(record.uuid);
+    event.ref = stored_name(record.id);
+    event.revision = record.revision;
   }
   return event;
 }
@@ -134,15 +157,19 @@ json::value record_of(std::string_view body) {
   return error ? json::value() : std::move(record);
 }
 
+RecordFacts facts_in(const json::value& record) {
+  return mapping::if_read(mapping::read<RecordFacts>(record)).value_or(RecordFacts{});
+}
+
 std::string event_text(std::string_view kind, const json::value& record) {
-  if (kind == "migration") return stored_text(migration_text(record));
-  if (kind == "recovery" && core::names_proof(text_at(record, "step")))
-    return stored_text("host " + std::to_string(whole_at(record, "host")) + ": " +
-                       text_at(record, "text"));
-  if (kind == "recovery" || kind == "event") return stored_text(text_at(record, "text"));
-  auto what = text_at(record, "what");
-  if (kind == "finding") what = text_at(record, "calls_for") + ": " + what;
-  if (kind == "fault" && field_at(record, "old") == true) what += " (logged at an earlier time)";
+  const auto facts = facts_in(record);
+  if (kind == "migration") return stored_text(migration_text(facts));
+  if (kind == "recovery" && core::names_proof(facts.step))
+    return stored_text("host " + std::to_string(facts.host) + ": " + facts.text);
+  if (kind == "recovery" || kind == "event") return stored_text(facts.text);
+  auto what = facts.what;
+  if (kind == "finding") what = facts.calls_for + ": " + what;
+  if (kind == "fault" && facts.old) what += " (logged at an earlier time)";
   return stored_text(what);
 }
 

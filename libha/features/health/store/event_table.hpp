@@ -5,6 +5,7 @@
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,6 +41,21 @@ void set_open_findings(Database& database, const std::vector<Event>& findings, W
 
 // Null if the body is no JSON, or nested too deeply to be passed on.
 boost::json::value record_of(std::string_view body);
+
+// What is read of a record of any kind and release. What is missing or wrong keeps its default.
+struct RecordFacts {
+  // Of a recovery's step, or a host's event.
+  std::string recovery, guest, step, text;
+  std::int64_t at_ms{-1}, host{0};
+  // Of a migration, whose `guest` is a name.
+  std::string id, uuid, from, to, cause, state, why;
+  std::int64_t asked_at_ms{-1}, revision{0};
+  std::optional<std::int64_t> pause_ms;
+  // Of a finding, a fault or an action.
+  std::string what, calls_for;
+  bool old{false};
+};
+RecordFacts facts_in(const boost::json::value& record);
 // One sentence about an event of that kind.
 std::string event_text(std::string_view kind, const boost::json::value& record);
 

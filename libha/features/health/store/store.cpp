@@ -1,7 +1,6 @@
 #include "libha/features/health/store/store.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <system_error>
 #include <utility>
 
@@ -198,9 +197,9 @@ Result<boost::json::value> Store::answer(const health_query::Query& query) {
       return answer_query(unwritable, query);
     }();
     if (trouble_)
-      answer["troubles"] = boost::json::array{boost::json::value(
-          stored_text(options_.host + ": " + trouble_->what + "; " + trouble_->remedy))};
-    return boost::json::value(std::move(answer));
+      answer.troubles =
+          std::vector{stored_text(options_.host + ": " + trouble_->what + "; " + trouble_->remedy)};
+    return mapping::write(answer);
   } catch (const StoreFailure& failed) {
     if (file_ && failed.cause() == Cause::damaged) {
       fail(failed);

@@ -29,7 +29,7 @@ Report full_report() {
 }
 
 Result<Report> sent(const json::object& request) {
-  return report_from(json::parse(json::serialize(request)).as_object());
+  return mapping::parse<Report>(json::serialize(request));
 }
 
 }  // namespace
@@ -41,7 +41,7 @@ TEST_CASE("report_and_guidance_arrive_whole") {
   guidance.sample.parts.push_back({.component = core::Component::network,
                                    .name = "mgmt link",
                                    .measures = {{core::metric::kLoss, 2.5}}});
-  CHECK(guidance_from(json::parse(json::serialize(to_json(guidance)))).value() == guidance);
+  CHECK(guidance_from(json::parse(json::serialize(mapping::write(guidance)))).value() == guidance);
 }
 
 TEST_CASE("absurd_figures_and_texts_cost_no_report") {

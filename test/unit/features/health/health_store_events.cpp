@@ -58,7 +58,7 @@ TEST_CASE_METHOD(StoreFixture, "lines_are_followed_through_rotation_and_torn_wri
                                     step_line(704));
   write();
   const auto taken = events();
-  const auto kind = [](const auto& event) { return text_at(event, "kind"); };
+  const auto kind = [](const auto& event) { return std::string(event.at("kind").as_string()); };
   CHECK(std::ranges::count(taken, "recovery", kind) == 705);
   CHECK(std::ranges::count(taken, "unreadable", kind) == 4);  // the long one in two pieces
   CHECK(ask({.show = Show::events}).at("unreadable_lines") == 4);
@@ -72,7 +72,8 @@ TEST_CASE_METHOD(StoreFixture, "host_has_its_own_events_and_the_recoveries_it_ha
   write();
   std::vector<std::string> told;
   for (const auto& event : events())
-    told.push_back(text_at(event, "kind") + text_at(event, "what"));
+    told.push_back(std::string(event.at("kind").as_string()) +
+                   std::string(event.at("what").as_string()));
   std::ranges::sort(told);
   CHECK(told == std::vector<std::string>{"eventstep 4", "recoverystep 1", "recoverystep 2"});
 }

@@ -20,7 +20,6 @@ namespace wardom::health_store {
 namespace fs = std::filesystem;
 using health_query::Query;
 using health_query::Show;
-using health_query::text_at;
 using namespace std::chrono_literals;
 
 inline constexpr std::int64_t kTestStartMs = 1'800'057'600'000;  // a midnight in UTC
@@ -110,12 +109,14 @@ struct StoreFixture {
     REQUIRE(answer);
     return std::move(answer).value();
   }
+  api::History history(const Query& query) {
+    return mapping::read<api::History>(ask(query)).value();
+  }
   std::vector<health_query::Point> points(Query query) {
     query.show = Show::points;
-    const auto answer = ask(query);
+    const auto answer = history(query);
     std::vector<health_query::Point> all;
-    for (const auto& one : answer.at("points").as_array())
-      all.push_back(health_query::point_from(one));
+    for (const auto& one : answer.points.value()) all.push_back(health_query::point_from(one));
     return all;
   }
   // Of all pages, the newest first.

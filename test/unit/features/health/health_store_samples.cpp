@@ -81,7 +81,7 @@ TEST_CASE_METHOD(StoreFixture, "answers_are_bounded") {
     CHECK(boost::json::serialize(answer).size() < 48 * 1024);
     listed += answer.at("series").as_array().size();
     if (answer.at("more") == false) break;
-    query.after = text_at(answer.at("series").as_array().back(), "name");
+    query.after = answer.at("series").as_array().back().at("name").as_string();
   }
   CHECK(listed == 1500);
   for (int second = 0; second < 1001; ++second, pass(1s)) store->add(sample_of(kFanRpm, 1), now);
@@ -121,7 +121,8 @@ TEST_CASE_METHOD(StoreFixture, "size_is_a_hard_bound_and_the_finest_go_first") {
   const auto first =
       ask({.show = Show::points, .until_ms = kTestStartMs + 60'000, .series = "rpm"});
   CHECK(first.at("step_ms").as_int64() > 600'000);
-  CHECK(health_query::point_from(first.at("points").at(0)).summary.min == 0);
+  CHECK(health_query::point_from(mapping::read<api::History>(first).value().points->at(0))
+            .summary.min == 0);
   CHECK(points({.about = "g7300", .since_ms = now.wall.ms - 3'600'000, .series = "cpu"}).size() ==
         1);
   CHECK(ask({.about = "g1"}).at("known") == false);
@@ -185,29 +186,34 @@ TEST_CASE("guest_history_is_merged_over_hosts") {
   const auto merged = [&](Query query) {
     query.about = "g1";
     query.until_ms = kTestStartMs + 60'000;
-    return health_query::merge(query.show, {first.ask(query), second.ask(query), third.ask(query)});
+    return health_query::merge(query.show,
+                               {first.history(query), second.history(query), third.history(query)});
   };
-  CHECK(merged({.show = Show::points, .series = "cpu"}).at("points").as_array().size() == 2);
-  CHECK(health_query::summary_of_entry(merged({}).at("series").at(0)) == Summary{1, 2, 3, 2});
+  CHECK(merged({.show = Show::points, .series = "cpu"}).points.value().size() == 2);
+  CHECK(health_query::summary_of_entry(std::get<1>(merged({}).series).at(0)) ==
+        Summary{1, 2, 3, 2});
 
   auto namesake = guests_sample(2, 1, 9);
   namesake.guests[0].name = "g1";
   third.pass(40s);
   third.record(namesake);
-  CHECK(health_query::summary_of_entry(merged({}).at("series").at(0)) == Summary{9, 9, 9, 1});
+  CHECK(health_query::summary_of_entry(std::get<1>(merged({}).series).at(0)) ==
+        Summary{9, 9, 9, 1});
 }
 
 TEST_CASE("merged_events_end_where_a_host_has_left_some_out") {
-  const auto page = [](const char* events, bool more) {
-    return boost::json::value{
-        {"known", true}, {"events", boost::json::parse(events)}, {"more", more}};
+  const auto event = [](std::int64_t at_ms, std::int64_t id) {
+    return api::HistoryEvent{.id = id, .at_ms = at_ms};
   };
-  const auto merged = health_query::merge(
-      Show::events, {page(R"([{"at_ms":9,"id":1},{"at_ms":7,"id":2}])", true),
-                     page(R"([{"at_ms":9,"id":1},{"at_ms":8,"id":3},{"at_ms":2,"id":4}])", false)});
-  CHECK(merged.at("events") ==
-        boost::json::parse(R"([{"at_ms":9,"id":1},{"at_ms":8,"id":3},{"at_ms":7,"id":2}])"));
-  CHECK(merged.at("more") == true);
+  const auto page = [](std::vector<api::HistoryEvent> events, bool more) {
+    return api::History{.known = true, .events = std::move(events), .more = more};
+  };
+  const auto merged =
+      health_query::merge(Show::events, {page({event(9, 1), event(7, 2)}, true),
+                                         page({event(9, 1), event(8, 3), event(2, 4)}, false)});
+  CHECK(mapping::write(merged.events) ==
+        mapping::write(std::vector{event(9, 1), event(8, 3), event(7, 2)}));
+  CHECK(merged.more == true);
 }
 
 }  // namespace wardom::health_store

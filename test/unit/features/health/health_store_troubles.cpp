@@ -172,9 +172,11 @@ TEST_CASE_METHOD(StoreFixture, "recorder_answers_on_its_socket_and_writes_when_i
     const auto server = QueryServer::start(recorder, socket);
     REQUIRE(server);
     recorder.record_action("restarted libvirtd");
-    const auto request = to_json(Query{Show::events, "", 1, health_query::kLastSecond * 1000});
+    const auto request =
+        mapping::write_object(Query{Show::events, "", 1, health_query::kLastSecond * 1000});
     CHECK(eventually([&] {
-      return health_query::list_at(control::ask(socket, request, 10s).result, "events").size() == 1;
+      const auto answer = mapping::read<api::History>(control::ask(socket, request, 10s).result);
+      return answer && health_query::items_of(answer.value().events).size() == 1;
     }));
     CHECK_THAT(control::ask(socket, {{"show", "all"}}, 60s).error, Contains(R"("show" must be)"));
     recorder.record(drive_sample(1));
@@ -187,7 +189,7 @@ TEST_CASE_METHOD(StoreFixture, "recorder_answers_on_its_socket_and_writes_when_i
 TEST_CASE_METHOD(StoreFixture, "recorder_that_hangs_drops_samples_and_holds_nobody_up") {
   std::promise<void> release;
   Recorder recorder(options);
-  recorder.ask(to_json(Query{.until_ms = 1}),
+  recorder.ask(mapping::write_object(Query{.until_ms = 1}),
                [released = release.get_future().share()](const auto&) { released.wait(); });
   for (int round = 0; round < 30; ++round) recorder.record(guests_sample(1, 500, 1));
   const auto trouble = recorder.trouble();

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "libha/core/base/exit_codes.hpp"
+#include "libha/features/commands.hpp"
 #include "libha/features/health/health_intake.hpp"
 #include "libha/features/status/metrics.hpp"
 #include "libha/features/status/why.hpp"
@@ -56,7 +57,11 @@ struct Examined {
   }
   boost::json::value send(const boost::json::object& request) {
     boost::json::value reply;
-    intake.take_report(sight(), request, [&](boost::json::value got) { reply = std::move(got); });
+    const auto now = [this] { return sight(); };
+    CommandHandlers handlers(now, now);
+    handlers.add(intake);
+    dispatch(handlers, Socket::control, request,
+             [&](boost::json::value got) { reply = std::move(got); });
     return reply;
   }
   health::Guidance send(const health::Report& report) {
@@ -83,7 +88,8 @@ TEST_CASE_METHOD(Examined, "finding_is_shown_in_status_why_and_metrics") {
   CHECK(guidance.sample.parts.size() == 3);
   CHECK_THAT(shown("problems"),
              Contains("DIMM A1 had an uncorrected error") && Contains("`wardomctl host clear n1`"));
-  CHECK_THAT(boost::json::serialize(why(sight(), "n1").value()), Contains("now: DIMM A1 had"));
+  CHECK_THAT(boost::json::serialize(mapping::write(why(sight(), {"n1"}).value())),
+             Contains("now: DIMM A1 had"));
   CHECK_THAT(health_metrics(domain_health(sight()), own_health(sight())),
              Contains("wardom_health_findings{component=\"memory\",calls_for=\"evacuating\"} 1") &&
                  Contains("wardom_health_source_failures_total{source=\"ipmi\"} 4"));
@@ -109,7 +115,7 @@ TEST_CASE_METHOD(Examined, "action_is_told_once_and_a_wrong_report_is_refused") 
   send(report);
   REQUIRE(told.size() == 1);
   CHECK(told[0].event == core::Event::health_action);
-  const auto reply = send(boost::json::object{{"state", 3}});
+  const auto reply = send(boost::json::object{{"do", "health-report"}, {"state", 3}});
   CHECK(reply.at("exit") == kUsage);
   CHECK(told.size() == 1);
 }
@@ -136,8 +142,7 @@ TEST_CASE_METHOD(Examined, "host_report_carries_the_gravest_findings") {
   const auto bytes = wire::encode_host_report(sent);
   wire::Reader in(bytes);
   CHECK(wire::read_host_report(in, sent.with_ids) == sent);
-  CHECK(own_health(sight()).at("hosts").at(0).at("findings").as_array().size() ==
-        core::kMaxFindings);
+  CHECK(own_health(sight()).hosts.at(0).findings.size() == core::kMaxFindings);
 }
 
 TEST_CASE("beat_loss_is_that_of_the_best_peer_without_outages") {
