@@ -7,6 +7,7 @@
 
 #include "domain-split/names.hpp"
 #include "domain-split/review.hpp"
+#include "libha/base/json/core_values.hpp"
 
 namespace wardom::split {
 namespace {
@@ -175,51 +176,65 @@ std::string comparison(const Plan& plan, const Paint& paint) {
   return table.print(paint);
 }
 
-json::array names_in(const std::vector<Domain>& domains, const std::vector<std::size_t>& some) {
-  json::array names;
-  for (const auto at : some) names.emplace_back(domains[at].name);
+template <class Named>
+std::vector<std::string> names_in(const std::vector<Named>& all,
+                                  const std::vector<std::size_t>& some) {
+  std::vector<std::string> names;
+  for (const auto at : some) names.push_back(all[at].name);
   return names;
 }
+
+struct ShownDomain {
+  std::string name;
+  std::vector<std::string> hosts, guardians;
+  std::chrono::milliseconds token_ms, token_coefficient_ms, notices_ms;
+};
+BOOST_DESCRIBE_STRUCT(ShownDomain, (),
+                      (name, hosts, guardians, token_ms, token_coefficient_ms, notices_ms))
+
+struct ShownLoss {
+  std::string kind, name;
+  std::size_t hosts, domains, most_hosts, most_hosts_of;
+  std::vector<std::string> majority_of;
+};
+BOOST_DESCRIBE_STRUCT(ShownLoss, (),
+                      (kind, name, hosts, domains, most_hosts, most_hosts_of, majority_of))
+
+struct ShownWay {
+  std::string way;
+  std::size_t domains, most_hosts;
+  std::optional<std::int64_t> notices_ms;
+  std::vector<std::string> takers;
+};
+BOOST_DESCRIBE_STRUCT(ShownWay, (), (way, domains, most_hosts, notices_ms, takers))
+
+struct ShownPlan {
+  std::vector<ShownDomain> domains;
+  std::vector<ShownLoss> losses;
+  std::vector<ShownWay> compared;
+  json::object not_given;  // hosts, by the kind that they lack
+};
+BOOST_DESCRIBE_STRUCT(ShownPlan, (), (domains, losses, compared, not_given))
 
 }  // namespace
 
 json::value to_json(const Plan& plan) {
-  json::array domains, found, ways;
-  for (const auto& domain : plan.domains) {
-    json::array hosts;
-    for (const auto at : domain.hosts) hosts.emplace_back(plan.site.hosts[at].name);
-    domains.push_back(json::object{{"name", domain.name},
-                                   {"hosts", std::move(hosts)},
-                                   {"guardians", names_in(plan.domains, domain.guardians)},
-                                   {"token_ms", kDomainTimes.token.count()},
-                                   {"token_coefficient_ms", kDomainTimes.coefficient.count()},
-                                   {"notices_ms",
-                                    kDomainTimes.notices(domain.hosts.size()).count()}});
-  }
+  ShownPlan out;
+  for (const auto& domain : plan.domains)
+    out.domains.push_back({domain.name, names_in(plan.site.hosts, domain.hosts),
+                           names_in(plan.domains, domain.guardians), kDomainTimes.token,
+                           kDomainTimes.coefficient, kDomainTimes.notices(domain.hosts.size())});
   for (const auto& loss : losses(plan.site, plan.domains))
-    found.push_back(json::object{{"kind", to_text(loss.kind)},
-                                 {"name", loss.name},
-                                 {"hosts", loss.hosts},
-                                 {"domains", loss.hit.size()},
-                                 {"most_hosts", loss.worst},
-                                 {"most_hosts_of", loss.worst_of},
-                                 {"majority_of", names_in(plan.domains, loss.taken)}});
+    out.losses.push_back({to_text(loss.kind), loss.name, loss.hosts, loss.hit.size(), loss.worst,
+                          loss.worst_of, names_in(plan.domains, loss.taken)});
   const auto ring = one_ring(plan.site);
   for (const auto& way : ways_of(plan, ring))
-    ways.push_back(json::object{{"way", way.name},
-                                {"domains", way.domains.size()},
-                                {"most_hosts", largest(way.domains)},
-                                {"notices_ms",
-                                 way.notices_ms() ? json::value(*way.notices_ms()) : json::value()},
-                                {"takers", json::value_from(takers(plan.site, way.domains))}});
-  json::object not_given;
+    out.compared.push_back({way.name, way.domains.size(), largest(way.domains), way.notices_ms(),
+                            takers(plan.site, way.domains)});
   for (const auto kind : kKinds)
     if (const auto hosts = hosts_without(plan.site, kind); !hosts.empty())
-      not_given[to_text(kind)] = json::value_from(hosts);
-  return json::object{{"domains", std::move(domains)},
-                      {"losses", std::move(found)},
-                      {"compared", std::move(ways)},
-                      {"not_given", std::move(not_given)}};
+      out.not_given[to_text(kind)] = mapping::write(hosts);
+  return mapping::write(out);
 }
 
 std::string to_text(const Plan& plan, bool all, const Paint& paint) {

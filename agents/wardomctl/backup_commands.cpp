@@ -2,27 +2,24 @@
 
 #include <unistd.h>
 
-#include <boost/json.hpp>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
-#include <map>
 #include <memory>
 
 #include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/rules_commands.hpp"
 #include "libha/admin/backup/restore.hpp"
+#include "libha/api/access.hpp"
 #include "libha/base/input/text.hpp"
 #include "libha/config/install_file.hpp"
 #include "libha/config/running_copy.hpp"
 
 namespace wardom::ctl {
 namespace {
-
-namespace json = boost::json;
 
 struct BackupOptions {
   std::string file;
@@ -31,6 +28,26 @@ struct BackupOptions {
   bool dry_run{false};
   bool as_json{false};
 };
+
+struct WrittenBackup {
+  std::string file, domain;
+  std::size_t guests{0};
+  std::vector<std::string> files;
+  bool secrets{false};
+};
+BOOST_DESCRIBE_STRUCT(WrittenBackup, (), (file, domain, guests, files, secrets))
+
+struct RestoredBackup : AppliedRules {
+  std::vector<std::string> written, defined, notes;
+};
+BOOST_DESCRIBE_STRUCT(RestoredBackup, (AppliedRules), (written, defined, notes))
+
+struct ShownConfig {
+  bool running{false};
+  bool file_differs{false};
+  std::string text;
+};
+BOOST_DESCRIBE_STRUCT(ShownConfig, (), (running, file_differs, text))
 
 Result<backup::Backup> read_backup(const std::string& file) {
   std::ifstream stream(file, std::ios::binary);
@@ -52,15 +69,13 @@ int write_backup(const std::string& socket, const BackupOptions& options) {
   if (!made) return fail(kFailed, made.error().message);
   if (const auto written = install_secret(path, backup::backup_text(made.value())); !written)
     return fail(kFailed, written.error().message);
-  json::array files;
+  std::vector<std::string> files;
+  files.reserve(made.value().files.size());
   for (const auto& file : made.value().files) files.emplace_back(file.path);
   if (options.as_json)
-    std::cout << json::object{{"file", input::as_utf8(options.file)},
-                              {"domain", made.value().domain},
-                              {"guests", made.value().guests.size()},
-                              {"files", files},
-                              {"secrets", options.with_secrets}}
-              << "\n";
+    print_json(
+        mapping::write(WrittenBackup{input::as_utf8(options.file), made.value().domain,
+                                     made.value().guests.size(), files, options.with_secrets}));
   else
     std::cout << name << ": " << files.size() << " files, and the guests of domain "
               << made.value().domain << ": " << made.value().guests.size() << "\n"
@@ -72,21 +87,15 @@ int write_backup(const std::string& socket, const BackupOptions& options) {
 }
 
 int restore_backup(const std::string& socket, const BackupOptions& options) {
-  const std::map<std::string, backup::Missing> choices{{"refuse", backup::Missing::refuse},
-                                                       {"skip", backup::Missing::skip},
-                                                       {"define", backup::Missing::define}};
+  const auto missing = mapping::read<backup::Missing>(mapping::write(options.missing)).value();
   const auto name = printable(options.file);
   const auto saved = read_backup(options.file);
   if (!saved) return fail(kUsage, name + ": " + saved.error().message);
-  const auto restored =
-      backup::restore(saved.value(), {name, choices.at(options.missing), options.dry_run},
-                      rules::asking(socket), progress_on_stderr());
+  const auto restored = backup::restore(saved.value(), {name, missing, options.dry_run},
+                                        rules::asking(socket), progress_on_stderr());
   if (options.as_json) {
-    auto result = changes_json(restored.changes, options.dry_run);
-    result["written"] = json::value_from(restored.written);
-    result["defined"] = json::value_from(restored.defined);
-    result["notes"] = json::value_from(restored.notes);
-    std::cout << result << "\n";
+    print_json(mapping::write(RestoredBackup{changes_json(restored.changes, options.dry_run),
+                                             restored.written, restored.defined, restored.notes}));
     return print_errors(restored.outcome);
   }
   for (const auto& path : restored.written)
@@ -104,7 +113,7 @@ int restore_backup(const std::string& socket, const BackupOptions& options) {
 }
 
 int show_config(const std::string& socket, const BackupOptions& options) {
-  const bool runs = ask(socket, {{"do", "whoami"}}, kAskPatience).heard != control::Heard::nobody;
+  const bool runs = call<api::WhoAmI>(socket, {}, kAskPatience).heard != control::Heard::nobody;
   const auto on_disk = read_config_file(kDefaultConfigFile);
   const auto in_use =
       read_config_file(std::filesystem::path(socket).replace_filename(kDaemonConfigCopy));
@@ -113,10 +122,7 @@ int show_config(const std::string& socket, const BackupOptions& options) {
   if (!text) return fail(kFailed, text.error().message);
   const bool differs = shows_running && (!on_disk || on_disk.value() != in_use.value());
   if (options.as_json)
-    std::cout << json::object{{"running", shows_running},
-                              {"file_differs", differs},
-                              {"text", input::as_utf8(text.value())}}
-              << "\n";
+    print_json(mapping::write(ShownConfig{shows_running, differs, input::as_utf8(text.value())}));
   else
     std::cout << text.value() << std::flush;
   if (differs)
@@ -130,9 +136,10 @@ int show_config(const std::string& socket, const BackupOptions& options) {
 void add_backup_commands(CLI::App& config, const std::string& socket, int& exit_code) {
   const auto options = std::make_shared<BackupOptions>();
   const auto add = [&](const char* name, const char* help,
-                       int (*run)(const std::string&, const BackupOptions&)) {
+                       int (*run)(const std::string&, const BackupOptions&),
+                       void (*add_json)(CLI::App&, bool&)) {
     auto* command = config.add_subcommand(name, help);
-    add_json_flag(*command, options->as_json);
+    add_json(*command, options->as_json);
     command->callback([options, command, run, &socket, &exit_code] {
       if (::geteuid() != 0)
         exit_code =
@@ -144,13 +151,14 @@ void add_backup_commands(CLI::App& config, const std::string& socket, int& exit_
     });
     return command;
   };
-  add("show", "Print the wardom.toml that wardomd runs with", show_config);
+  add("show", "Print the wardom.toml that wardomd runs with", show_config,
+      add_json_flag<ShownConfig>);
   auto* save = add("backup", "Save the configuration, and this domain's guests with their rules",
-                   write_backup);
+                   write_backup, add_json_flag<WrittenBackup>);
   save->add_flag("--with-secrets", options->with_secrets, "Also save keys and passwords");
   save->add_option("FILE", options->file, "A new file, or an earlier backup")->required();
-  auto* load =
-      add("restore", "Bring back missing files and guests' rules from a backup", restore_backup);
+  auto* load = add("restore", "Bring back missing files and guests' rules from a backup",
+                   restore_backup, add_json_flag<RestoredBackup>);
   load->add_flag("--dry-run", options->dry_run, "Show what would change; change nothing");
   load->add_option("--missing", options->missing, "What to do about a guest that no host has")
       ->check(CLI::IsMember({"refuse", "skip", "define"}))

@@ -16,8 +16,6 @@
 namespace wardom::ctl {
 namespace {
 
-namespace json = boost::json;
-
 struct Findings {
   CheckedConfig checked;
   std::vector<std::string> notes;  // allowed, but worth knowing
@@ -48,24 +46,20 @@ void note_what_is_allowed(Findings& findings) {
                                " has one host, so nothing can take over its guests");
 }
 
-json::object to_json(const std::string& file, const Findings& findings) {
-  json::array problems;
-  for (const auto& problem : findings.checked.problems)
-    problems.push_back({{"line", problem.line == 0 ? json::value() : json::value(problem.line)},
-                        {"column", problem.line == 0 ? json::value() : json::value(problem.column)},
-                        {"key", problem.key.empty() ? json::value() : json::value(problem.key)},
-                        {"what", problem.what}});
+ConfigCheck config_check_of(const std::string& file, const Findings& findings) {
+  ConfigCheck out{.file = file,
+                  .good = findings.checked.problems.empty(),
+                  .notes = findings.notes,
+                  .skipped = {findings.skipped.begin(), findings.skipped.end()}};
+  for (const auto& [line, column, key, what] : findings.checked.problems)
+    out.problems.push_back(line == 0 ? ConfigFault{{}, {}, key, what}
+                                     : ConfigFault{line, column, key, what});
+  if (!out.good) return out;
   const auto& config = findings.checked.config;
-  const bool good = findings.checked.problems.empty();
-  const auto known = [good](json::value value) { return good ? value : json::value(); };
-  return {{"file", file},
-          {"good", good},
-          {"cluster", known(json::string(config.cluster.name))},
-          {"domains", known(config.domains.size())},
-          {"hosts", known(config.hosts.size())},
-          {"problems", problems},
-          {"notes", json::value_from(findings.notes)},
-          {"skipped", json::value_from(findings.skipped)}};
+  out.cluster = config.cluster.name;
+  out.domains = config.domains.size();
+  out.hosts = config.hosts.size();
+  return out;
 }
 
 std::string count(std::size_t n, const std::string& what) {
@@ -104,7 +98,7 @@ int check_config_file(const std::string& file, bool as_json) {
   const auto& problems = findings.checked.problems;
   const int exit_code = problems.empty() ? kDone : kUsage;
   if (as_json) {
-    std::cout << to_json(name, findings) << "\n";
+    std::cout << mapping::write(config_check_of(name, findings)) << "\n";
     return exit_code;
   }
   for (const auto& one : findings.skipped) std::cerr << one << ": skipped: needs root\n";

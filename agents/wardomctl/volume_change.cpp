@@ -12,6 +12,7 @@
 
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/volume_common.hpp"
+#include "agents/wardomctl/volume_output.hpp"
 #include "libha/config/config.hpp"
 #include "libha/config/values.hpp"
 #include "libha/admin/volume/lease_times.hpp"
@@ -21,7 +22,6 @@
 namespace wardom::ctl {
 namespace {
 
-namespace json = boost::json;
 using volume_admin::ChangeEnd;
 using volume_admin::ChangeResult;
 using volume_admin::VolumeChange;
@@ -46,38 +46,13 @@ class Interrupts {
   static constexpr int kSignals[] = {SIGINT, SIGTERM, SIGHUP};
 };
 
-const char* end_text(ChangeEnd end) {
-  switch (end) {
-    case ChangeEnd::unchanged:
-      return "unchanged";
-    case ChangeEnd::moved:
-      return "moved";
-    case ChangeEnd::changed:
-      return "changed";
-    case ChangeEnd::abandoned:
-      return "abandoned";
-    case ChangeEnd::held:
-      return "held";
-    case ChangeEnd::resumed:
-      return "resumed";
-  }
-  return "?";
-}
-
 void print_change(const VolumeOptions& options, const std::string& path,
                   const ChangeResult& result) {
   const bool moved = result.end == ChangeEnd::moved;
   const auto& skipped = result.skipped_hosts;
   if (options.as_json) {
-    json::object out{{"state", end_text(result.end)},
-                     {"path", path},
-                     {"new_path", moved ? json::value(options.path) : json::value()},
-                     {"without", json::array(skipped.begin(), skipped.end())}};
-    if (result.hold) {
-      out["by"] = result.hold->host;
-      out["until"] = result.hold->until;
-    }
-    std::cout << out << "\n";
+    print_json(mapping::write(ChangedVolume{api::word_of(result.end), path,
+                                            known_if(moved, options.path), skipped, result.hold}));
     return;
   }
   for (const auto& host : skipped) std::cout << "without " << host << "\n";
@@ -90,7 +65,7 @@ void print_change(const VolumeOptions& options, const std::string& path,
               << "\nthe storage may go away now, and wardomd and wardom-keeper may be stopped; "
                  "`wardomctl volume resume` ends the hold\n";
   else
-    std::cout << path << ": " << end_text(result.end) << "\n";
+    std::cout << path << ": " << api::word_of(result.end) << "\n";
 }
 
 // Opening reads the volume, which lasts for as long as its storage is paused.
@@ -151,11 +126,10 @@ int run_change(const VolumeOptions& options, const std::string& named_path,
 // refuses if there is no such host. Returns the exit code if the command ends with that.
 std::optional<int> hold_over_network(const VolumeOptions& options, std::chrono::milliseconds length,
                                      const std::string& done) {
-  const auto request = api::request_of<api::HoldInOutage>({length});
   if (options.no_wait)
-    return show(options.socket, options.as_json, request,
-                [&](const json::value&, const Paint&) { return done + "\n"; });
-  if (ask(options.socket, request, kDaemonTimeout).exit_code == kDone)
+    return show(call<api::HoldInOutage>(options.socket, {length}, kAskPatience), options.as_json,
+                [&](const api::Done&, const Paint&) { return done + "\n"; });
+  if (call<api::HoldInOutage>(options.socket, {length}, kDaemonTimeout).reply)
     std::cerr << "wardomctl: " << done << "\nwardomctl: that stays, even if the rest of this "
               << "command fails or is interrupted; --no-wait leaves the rest out\n";
   return std::nullopt;

@@ -2,6 +2,7 @@
 
 #include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/volume_common.hpp"
+#include "agents/wardomctl/volume_output.hpp"
 #include "agents/wardomctl/volume_service.hpp"
 #include "libha/wire/layout.hpp"
 
@@ -154,7 +155,8 @@ void add_volume_commands(CLI::App& app, const std::string& socket, int& exit_cod
   volume->require_subcommand(1);
 
   const auto subcommand = [&](const char* name, const char* help, bool path_needed,
-                              int (*run)(const VolumeOptions&)) {
+                              int (*run)(const VolumeOptions&),
+                              void (*add_json)(CLI::App&, bool&)) {
     auto* command = volume->add_subcommand(name, help);
     command
         ->add_option("PATH", options->path,
@@ -163,7 +165,7 @@ void add_volume_commands(CLI::App& app, const std::string& socket, int& exit_cod
         ->required(path_needed);
     command->add_option("--config", options->config, "The cluster's configuration")
         ->capture_default_str();
-    add_json_flag(*command, options->as_json);
+    add_json(*command, options->as_json);
     const bool only_reads = run == volume_show || run == volume_check || run == volume_dump;
     command->callback([options, command, only_reads, &socket, &exit_code, run, name] {
       options->socket = socket;
@@ -175,31 +177,36 @@ void add_volume_commands(CLI::App& app, const std::string& socket, int& exit_cod
     return command;
   };
   subcommand("show", "Show its size, lease times, heartbeats, locks and guests", false,
-             volume_show);
-  subcommand("check", "Check every block; exit 1 when any is damaged", false, volume_check);
+             volume_show, add_json_flag<ShownVolume>);
+  subcommand("check", "Check every block; exit 1 when any is damaged", false, volume_check,
+             add_json_flag<CheckedVolume>);
   add_dump(
-      *subcommand("dump", "Print cells whole: all, or those that are named", false, volume_dump),
+      *subcommand("dump", "Print cells whole: all, or those that are named", false, volume_dump,
+                  add_json_flag<DumpedExtent>),
       *options);
   add_repair(*subcommand("repair", "Rewrite a damaged cell of a dead or removed host", true,
-                         volume_repair),
+                         volume_repair, add_json_flag<volume_admin::RepairEntry>),
              *options);
   add_restore(*subcommand("restore", "Restore its contents after a rollback or a wipe", false,
-                          volume_restore),
+                          volume_restore, add_json_flag<volume_admin::RepairEntry>),
               *options);
 
   add_move(*subcommand("move", "Move it to another device or file, while guests run", false,
-                       volume_move),
+                       volume_move, add_json_flag<ChangedVolume>),
            *options);
   add_profile(*subcommand("profile", "Change the lease times while guests run",
-                          false, volume_profile),
+                          false, volume_profile, add_json_flag<ChangedVolume>),
               *options);
   add_hold(*subcommand("hold", "Suspend all leases, for work on the storage or on Wardom itself",
-                       false, volume_hold),
+                       false, volume_hold, add_json_flag<ChangedVolume, api::Done>),
            *options);
-  add_resume(*subcommand("resume", "End a hold: guests are protected again", false, volume_resume),
+  add_resume(*subcommand("resume", "End a hold: guests are protected again", false, volume_resume,
+                         add_json_flag<ChangedVolume, api::Done>),
              *options);
 
-  add_format(*subcommand("format", "Format a new state volume", true, volume_format), *options);
+  add_format(*subcommand("format", "Format a new state volume", true, volume_format,
+                         add_json_flag<VolumeGeometry>),
+             *options);
   // For wardom-volume@.service alone.
   auto* serve = volume->add_subcommand("serve")->group("");
   serve->callback([&exit_code] { exit_code = volume_serve(); });

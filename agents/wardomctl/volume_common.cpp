@@ -84,10 +84,10 @@ int fail_with(const volume_admin::AdminError& error) {
   return fail(kFailed, error.message);
 }
 
-int print_repaired(const VolumeOptions& options, const boost::json::object& audit_entry,
+int print_repaired(const VolumeOptions& options, const volume_admin::RepairEntry& audit_entry,
                    const std::string& text) {
   if (options.as_json)
-    std::cout << audit_entry << "\n";
+    std::cout << mapping::write(audit_entry) << "\n";
   else
     std::cout << text << "\n";
   return kDone;

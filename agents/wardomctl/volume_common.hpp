@@ -79,7 +79,7 @@ void warn_if_it_may_split(const std::string& path);
 // Prints the message on standard error. Returns the exit code.
 int fail_with(const volume_admin::AdminError& error);
 // Prints the audit entry for --json, or else `text`. Returns the exit code.
-int print_repaired(const VolumeOptions& options, const boost::json::object& audit_entry,
+int print_repaired(const VolumeOptions& options, const volume_admin::RepairEntry& audit_entry,
                    const std::string& text);
 
 // Where no two superblocks say the same. nullopt: they do not contradict each other.

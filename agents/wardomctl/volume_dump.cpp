@@ -3,7 +3,6 @@
 #include <cstdio>
 #include <iostream>
 
-#include "agents/wardomctl/json_text.hpp"
 #include "agents/wardomctl/print.hpp"
 #include "agents/wardomctl/volume_common.hpp"
 #include "agents/wardomctl/volume_json.hpp"
@@ -13,41 +12,32 @@
 namespace wardom::ctl {
 namespace {
 
-namespace json = boost::json;
-
 constexpr std::size_t kRawLine = 16;
 
 // A cell without such an owner is not chosen by --host or --domain.
 bool chosen(const VolumeOptions& options, const Geometry& geometry, const Cell& cell) {
-  json::object owner;
-  add_owner(owner, geometry, cell);
-  const auto matches = [&](const char* key, std::uint16_t wanted) {
-    return wanted == 0 || owner[key] == json::value(wanted);
-  };
-  return matches("host", options.host) && matches("domain", options.domain);
+  const auto owner = owner_of_cell(geometry, cell);
+  return (options.host == 0 || owner.host == options.host) &&
+         (options.domain == 0 || owner.domain == options.domain);
 }
 
-json::object extent_json(const Geometry& geometry, const Cell& cell, wire::Twin twin,
-                         const disk::Look& look) {
+DumpedExtent dumped_extent(const Geometry& geometry, const Cell& cell, wire::Twin twin,
+                           const disk::Look& look) {
   const auto& extent = look.extent;
   const bool valid = extent.state == wire::ExtentState::valid;
   const bool torn = extent.state == wire::ExtentState::torn;
-  json::object out{{"region", wire::to_text(cell.region)}, {"index", cell.index}};
-  add_owner(out, geometry, cell);
-  out["extent"] = twin.value;
-  out["offset"] = look.offset;
-  out["state"] = wire::to_text(extent.state);
-  out["fault"] = look.fault.empty() ? json::value() : json::value(look.fault);
+  DumpedExtent out{cell, owner_of_cell(geometry, cell), twin, look.offset,
+                   wire::to_text(extent.state), look.fault};
   const bool head = valid || (torn && extent.head.sequence.value != 0);
-  out["writer"] = head ? json::value(extent.head.writer.value) : json::value();
-  out["incarnation"] = head ? json::value(to_text(extent.head.incarnation)) : json::value();
-  out["incarnation_id"] = head ? json::value(to_hex(extent.head.incarnation.id)) : json::value();
-  out["sequence"] = head ? json::value(extent.head.sequence.value) : json::value();
-  const bool whole = head || extent.state == wire::ExtentState::unknown_version;
-  out["level"] = whole ? json::value(extent.head.level.value) : json::value();
-  out["payload_bytes"] = head ? json::value(extent.head.payload_bytes) : json::value();
-  out["record"] =
-      valid ? record_json(cell.region, extent.payload, extent.head.level) : json::value();
+  if (head) {
+    out.writer = extent.head.writer;
+    out.incarnation = extent.head.incarnation;
+    out.incarnation_id = extent.head.incarnation.id;
+    out.sequence = extent.head.sequence;
+    out.payload_bytes = extent.head.payload_bytes;
+  }
+  if (head || extent.state == wire::ExtentState::unknown_version) out.level = extent.head.level;
+  if (valid) out.record = dumped_record(cell.region, extent.payload, extent.head.level);
   return out;
 }
 
@@ -118,7 +108,7 @@ class Dumper {
   }
 
   void extent(const Cell& cell, wire::Twin twin, const disk::Look& look) {
-    auto out = extent_json(volume_.geometry(), cell, twin, look);
+    auto out = dumped_extent(volume_.geometry(), cell, twin, look);
     std::optional<disk::Buffer> raw;
     if (options_.raw) {
       if (auto read = raw_bytes(volume_, cell, look))
@@ -127,11 +117,11 @@ class Dumper {
         code_ = fail(kFailed, read.error().message);
     }
     if (options_.as_json) {
-      if (raw) out["raw_hex"] = to_hex_text(std::as_const(*raw).bytes());
-      std::cout << json_text(out) << "\n";
+      if (raw) out.raw_hex = to_hex_text(std::as_const(*raw).bytes());
+      print_json(mapping::write(out));
       return;
     }
-    std::cout << print_plain(out, Paint(stdout_takes_colours()));
+    std::cout << print_plain(mapping::write(out), Paint(stdout_takes_colours()));
     if (raw) print_raw(std::as_const(*raw).bytes());
     std::cout << "\n";
   }

@@ -5,7 +5,6 @@
 #include <chrono>
 #include <iostream>
 
-#include "agents/wardomctl/json_text.hpp"
 #include "agents/wardomctl/volume_common.hpp"
 #include "agents/wardomctl/volume_json.hpp"
 #include "agents/wardomctl/volume_text.hpp"
@@ -89,7 +88,7 @@ int may_format(const VolumeOptions& options, const disk::Contents& found) {
 
 int report(const VolumeOptions& options, const Geometry& geometry) {
   if (options.as_json)
-    std::cout << json_text(geometry_json(options.path, geometry)) << "\n";
+    print_json(mapping::write(shown_geometry(options.path, geometry)));
   else
     print_geometry(options.path, geometry);
   return kDone;

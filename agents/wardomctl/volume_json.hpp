@@ -1,10 +1,10 @@
 // The state volume's geometry and records as JSON. Unknown values are null. Pure.
 #pragma once
 
-#include <boost/json.hpp>
+#include <optional>
 #include <string>
 
-#include "libha/core/model/records.hpp"
+#include "agents/wardomctl/volume_output.hpp"
 #include "libha/wire/layout.hpp"
 
 namespace wardom::ctl {
@@ -18,18 +18,11 @@ struct Sums {
 };
 Sums sums_of(const Geometry& geometry);
 
-boost::json::object geometry_json(const std::string& path, const Geometry& geometry);
-boost::json::object use_json(const VolumeState& state);
-// Whose a guest is and where it stands, as one entry of a host's table says.
-boost::json::object standing_json(const GuestEntry& guest);
-// Every field of a cell's payload; null where it is malformed.
-boost::json::value record_json(Region region, wire::View payload, Level level);
-// Which host, domain or copy a cell belongs to, as keys "host" and "domain".
-void add_owner(boost::json::object& to, const Geometry& geometry, const Cell& cell);
+VolumeGeometry shown_geometry(std::optional<std::string> path, const Geometry& geometry);
+UseOfVolume shown_use(const VolumeState& state);
+// nullopt: the payload is malformed.
+std::optional<DumpedRecord> dumped_record(Region region, wire::View payload, Level level);
+CellOwner owner_of_cell(const Geometry& geometry, const Cell& cell);
 std::string to_hex_text(wire::View bytes);
-
-const char* text_of(SlotState state);
-const char* text_of(Proof proof);
-const char* text_of(GuestPhase phase);
 
 }  // namespace wardom::ctl

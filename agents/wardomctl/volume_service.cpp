@@ -7,9 +7,9 @@
 #include <iostream>
 #include <sstream>
 #include <string_view>
-#include <utility>
 
 #include "libha/admin/doctor/permissions.hpp"
+#include "libha/api/volume.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -21,10 +21,10 @@ struct ServedVerb {
   int (*run)(const VolumeOptions&);
 };
 
-constexpr std::array<ServedVerb, 4> kServedVerbs{{{"volume-show", volume_show},
-                                                  {"volume-check", volume_check},
-                                                  {"volume-hold", volume_hold},
-                                                  {"volume-resume", volume_resume}}};
+constexpr std::array<ServedVerb, 4> kServedVerbs{{{api::ShowVolume::kName, volume_show},
+                                                  {api::CheckVolume::kName, volume_check},
+                                                  {api::HoldVolume::kName, volume_hold},
+                                                  {api::ResumeVolume::kName, volume_resume}}};
 
 const ServedVerb* served_verb(std::string_view request) {
   const auto* verb = std::ranges::find(kServedVerbs, request, &ServedVerb::request);
@@ -46,25 +46,23 @@ class Captured {
   std::streambuf* before_;
 };
 
-json::object served(const json::value& request) {
-  const auto* verb = served_verb(field_text(request, "do"));
-  if (verb == nullptr)
-    return {{"ok", false}, {"exit", kUsage}, {"error", "wardom-volume serves no such request"}};
+json::value served(const json::value& line) {
+  const auto request = mapping::if_read(mapping::read<api::VolumeRequest>(line));
+  const auto* verb = request ? served_verb(api::envelope_of(line.get_object()).do_) : nullptr;
+  if (verb == nullptr) return api::error_reply({kUsage, "wardom-volume serves no such request"});
   VolumeOptions options;
-  options.as_json = field_text(request, "json") == "true";
-  options.hold_for = field_text(request, "for");
-  options.no_wait = field_text(request, "no_wait") == "true";
+  options.as_json = request->json;
+  options.hold_for = printable(request->for_);
+  options.no_wait = request->no_wait;
   const Captured output(std::cout);
   const Captured messages(std::cerr);
   const int code = verb->run(options);
-  json::object reply{
-      {"ok", code == kDone},
-      {"result", json::object{{"output", output.text()}, {"messages", messages.text()}}}};
-  if (code != kDone) {
-    reply["exit"] = code;
-    reply["error"] = messages.text().empty() ? "the state volume is damaged" : messages.text();
-  }
-  return reply;
+  const api::VolumeOutput printed{output.text(), messages.text()};
+  if (code == kDone) return api::success_reply(mapping::write(printed));
+  return api::error_reply(
+      {.exit = code,
+       .error = printed.messages.empty() ? "the state volume is damaged" : printed.messages,
+       .result = mapping::write(printed)});
 }
 
 }  // namespace
@@ -79,17 +77,13 @@ std::optional<int> volume_through_daemon(const std::string& verb, const VolumeOp
   // Whoever may read the volume needs no role for that. A change also takes a lock that is root's.
   const bool only_reads = known->run == volume_show || known->run == volume_check;
   if (!(only_reads ? is_own_volume_denied() : doctor::is_user_of_host())) return std::nullopt;
-  json::object request{
-      {"do", command}, {"json", options.as_json}, {"patience_ms", kTimeout.count()}};
-  if (known->run == volume_hold) request["for"] = options.hold_for;
-  if (options.no_wait) request["no_wait"] = true;
-  const auto answer = ask(options.socket, request, kTimeout);
-  const auto* result = answer.result.if_object();
-  if (result == nullptr) return fail(answer.exit_code, answer.error);
-  for (const auto& [key, stream] :
-       {std::pair{"messages", &std::cerr}, std::pair{"output", &std::cout}})
-    if (const auto* text = result->if_contains(key); text != nullptr && text->is_string())
-      *stream << std::string_view(text->get_string());
+  const api::VolumeRequest request{options.as_json, kTimeout, options.hold_for, options.no_wait};
+  const auto answer =
+      ask(options.socket, api::with_envelope(mapping::write_object(request), {command}), kTimeout);
+  const auto printed = mapping::read<api::VolumeOutput>(answer.result);
+  if (!printed) return fail(answer.exit_code, answer.error);
+  std::cerr << printed.value().messages;
+  std::cout << printed.value().output;
   return answer.exit_code;
 }
 

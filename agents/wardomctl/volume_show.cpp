@@ -1,7 +1,6 @@
 // `wardomctl volume show` and `check`.
 #include <iostream>
 
-#include "agents/wardomctl/json_text.hpp"
 #include "agents/wardomctl/volume_common.hpp"
 #include "agents/wardomctl/volume_json.hpp"
 #include "agents/wardomctl/volume_locks.hpp"
@@ -14,50 +13,32 @@
 namespace wardom::ctl {
 namespace {
 
-namespace json = boost::json;
-
-json::object head_json(const wire::CellView& view) {
+ShownCell shown_cell(const wire::CellView& view) {
   const bool valid = view.state == wire::ExtentState::valid;
-  return {{"host", view.cell.index},
-          {"cell", wire::to_text(view.state)},
-          {"twin_damaged", view.twin_damaged},
-          {"incarnation", valid ? json::value(to_text(view.incarnation)) : json::value()},
-          {"sequence", valid ? json::value(view.sequence.value) : json::value()}};
+  return {view.cell.index, wire::to_text(view.state), view.twin_damaged,
+          known_if(valid, view.incarnation), known_if(valid, view.sequence)};
 }
 
-json::array slots_json(const disk::Survey& survey) {
-  json::array out;
-  for (const auto& [view, slot] : survey.slots) {
-    auto entry = head_json(view);
-    const auto known = [&](auto get) { return slot ? json::value(get(*slot)) : json::value(); };
-    entry["name"] = known([](const Slot& s) { return json::string(s.host_name); });
-    entry["state"] = known([](const Slot& s) { return text_of(s.state); });
-    entry["machine_id"] = known([](const Slot& s) { return json::string(to_hex(s.machine_id)); });
-    entry["boot_id"] = known([](const Slot& s) { return json::string(to_uuid(s.boot_id)); });
-    entry["t_f_s"] = known([](const Slot& s) { return to_s(s.t_f_ms); });
-    // No watchdog is fed: the host publishes no lease.
-    entry["w_s"] = slot && slot->w_ms != 0 ? json::value(to_s(slot->w_ms)) : json::value();
-    entry["idle"] = known([](const Slot& s) { return says(s, NoLease::idle); });
-    entry["daemon_epoch"] = known([](const Slot& s) { return s.daemon_epoch.value; });
-    entry["daemon_progress"] = known([](const Slot& s) { return s.daemon_progress; });
-    out.push_back(std::move(entry));
-  }
+std::vector<ShownSlot> shown_slots(const disk::Survey& survey) {
+  std::vector<ShownSlot> out;
+  for (const auto& [view, slot] : survey.slots)
+    if (slot)
+      out.push_back({shown_cell(view), slot->host_name, slot->state, to_hex(slot->machine_id),
+                     to_uuid(slot->boot_id), to_s(slot->t_f_ms), watchdog_s(*slot),
+                     says(*slot, NoLease::idle), slot->daemon_epoch, slot->daemon_progress});
+    else
+      out.push_back({shown_cell(view)});
   return out;
 }
 
-json::array locks_json(const Geometry& geometry, const disk::Survey& survey) {
-  json::array out;
+std::vector<ShownLock> shown_locks(const Geometry& geometry, const disk::Survey& survey) {
+  std::vector<ShownLock> out;
   for (const auto& [domain, lock] : locks_of(geometry, survey)) {
     const bool owned = lock.highest.decided != LockVersion{};
     const auto& owner = lock.highest.value.owner;
-    out.push_back(
-        {{"domain", domain.value},
-         {"lock_version", lock.highest.decided.value},
-         {"owner", owned ? json::value(owner.host.value) : json::value()},
-         {"incarnation", owned ? json::value(to_text(owner.incarnation)) : json::value()},
-         {"daemon_epoch", owned ? json::value(owner.epoch.value) : json::value()},
-         {"released", lock.released},
-         {"doubtful", lock.doubtful}});
+    out.push_back({domain, lock.highest.decided, known_if(owned, owner.host),
+                   known_if(owned, owner.incarnation), known_if(owned, owner.epoch), lock.released,
+                   lock.doubtful});
   }
   return out;
 }
@@ -82,47 +63,26 @@ void print_locks(const Geometry& geometry, const disk::Survey& survey, const Pai
   std::cout << "\nlocks\n" << table.print(paint);
 }
 
-json::array decisions_json(const disk::Survey& survey) {
-  json::array out;
+std::vector<ShownDecision> shown_decisions(const disk::Survey& survey) {
+  std::vector<ShownDecision> out;
   for (const auto& [view, decision] : survey.decisions) {
-    auto entry = head_json(view);
-    json::array verdicts, assignments;
-    if (decision) {
-      entry["lock_version"] = decision->version.value;
-      for (const auto& v : decision->verdicts)
-        verdicts.push_back({{"host", v.host.value},
-                            {"incarnation", to_text(v.incarnation)},
-                            {"proof", text_of(v.proof)},
-                            {"judged_ms", v.judged.ms},
-                            {"recovery", to_hex(v.recovery)},
-                            {"detail", v.detail}});
-      for (const auto& a : decision->assignments)
-        assignments.push_back({{"guest", to_uuid(a.guest)},
-                               {"generation", a.generation.value},
-                               {"to", a.target.value},
-                               {"incarnation", to_text(a.target_incarnation)},
-                               {"from", a.from == kNoHost ? json::value() : a.from.value},
-                               {"lock_version", a.version.value}});
-    } else {
-      entry["lock_version"] = nullptr;
-    }
-    entry["verdicts"] = std::move(verdicts);
-    entry["assignments"] = std::move(assignments);
-    out.push_back(std::move(entry));
+    auto& entry = out.emplace_back(ShownDecision{shown_cell(view)});
+    if (!decision) continue;
+    entry.lock_version = decision->version;
+    for (const auto& v : decision->verdicts)
+      entry.verdicts.push_back(
+          {v.host, v.incarnation, core::to_text(v.proof), v.judged, v.recovery, v.detail});
+    for (const auto& a : decision->assignments)
+      entry.assignments.push_back({a.guest, a.generation, a.target, a.target_incarnation,
+                                   known_if(a.from != kNoHost, a.from), a.version});
   }
   return out;
 }
 
-json::array tables_json(const disk::Survey& survey) {
-  json::array out;
-  for (const auto& [view, table] : survey.tables) {
-    auto entry = head_json(view);
-    json::array guests;
-    if (table)
-      for (const auto& g : table->guests) guests.push_back(standing_json(g));
-    entry["guests"] = table ? json::value(std::move(guests)) : json::value();
-    out.push_back(std::move(entry));
-  }
+std::vector<ShownTable> shown_tables(const disk::Survey& survey) {
+  std::vector<ShownTable> out;
+  for (const auto& [view, table] : survey.tables)
+    out.push_back({shown_cell(view), table ? std::optional(table->guests) : std::nullopt});
   return out;
 }
 
@@ -151,7 +111,7 @@ void print_slots(const disk::Survey& survey, const Paint& paint) {
     auto row = head_row(view);
     row.push_back({slot ? printable(slot->host_name) : "-"});
     row.push_back({!slot ? "-" : slot->daemon_progress == 0 ? "none" : "connected"});
-    row.push_back(state_cell(view, slot.has_value(), slot ? text_of(slot->state) : ""));
+    row.push_back(state_cell(view, slot.has_value(), slot ? api::word_of(slot->state) : ""));
     table.add(std::move(row));
   }
   std::cout << "\nslots\n" << table.print(paint);
@@ -169,7 +129,7 @@ void print_decisions(const disk::Survey& survey, const Paint& paint) {
              std::to_string(decision->assignments.size()) + " assignments";
       for (const auto& v : decision->verdicts)
         text += "; host " + std::to_string(v.host.value) + " incarnation " +
-                to_text(v.incarnation) + " dead by " + text_of(v.proof);
+                to_text(v.incarnation) + " dead by " + core::to_text(v.proof);
     }
     row.push_back(state_cell(view, decision.has_value(), text));
     table.add(std::move(row));
@@ -193,22 +153,11 @@ void print_tables(const disk::Survey& survey, const Paint& paint) {
       auto row = head_row(view);
       row.push_back({printable(g.name)});
       row.push_back({std::to_string(g.generation.value), Colour::none, true});
-      row.push_back(state_cell(view, true, text_of(g.phase)));
+      row.push_back(state_cell(view, true, api::word_of(g.phase)));
       table.add(std::move(row));
     }
   }
   std::cout << "\ntables\n" << table.print(paint);
-}
-
-json::array damages_json(const std::vector<disk::Damage>& damages) {
-  json::array out;
-  for (const auto& d : damages)
-    out.push_back({{"region", wire::to_text(d.cell.region)},
-                   {"index", d.cell.index},
-                   {"extent", d.twin.value},
-                   {"offset", d.offset},
-                   {"what", d.what}});
-  return out;
 }
 
 std::string extent_text(const disk::Damage& damage) {
@@ -235,14 +184,10 @@ int volume_show(const VolumeOptions& options) {
   const auto& volume = *opened.value().volume;
   const auto found = disk::survey(volume);
   if (options.as_json) {
-    auto out = geometry_json(opened.value().path, volume.geometry());
-    out["use"] = use_json(volume.state());
-    out["warnings"] = json::value_from(volume.warnings());
-    out["slots"] = slots_json(found);
-    out["locks"] = locks_json(volume.geometry(), found);
-    out["decisions"] = decisions_json(found);
-    out["tables"] = tables_json(found);
-    std::cout << json_text(out) << "\n";
+    print_json(mapping::write(ShownVolume{
+        {shown_geometry(opened.value().path, volume.geometry()), shown_use(volume.state())},
+        volume.warnings(), shown_slots(found), shown_locks(volume.geometry(), found),
+        shown_decisions(found), shown_tables(found)}));
     return kDone;
   }
   const Paint paint(stdout_takes_colours());
@@ -276,13 +221,8 @@ int volume_check(const VolumeOptions& options) {
   const auto report = disk::check_volume(*volume);
   const int code = report.damages.empty() ? kDone : kFailed;
   if (options.as_json) {
-    std::cout << json::object{{"path", path},
-                              {"uuid", to_uuid(volume->geometry().volume_uuid)},
-                              {"extents", report.extents},
-                              {"in_use", report.in_use},
-                              {"damages", damages_json(report.damages)},
-                              {"remarks", damages_json(report.remarks)}}
-              << "\n";
+    const auto uuid = to_uuid(volume->geometry().volume_uuid);
+    print_json(mapping::write(CheckedVolume{path, uuid, report}));
     return code;
   }
   const Paint paint(stdout_takes_colours());

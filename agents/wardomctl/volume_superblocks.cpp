@@ -65,18 +65,32 @@ std::optional<std::size_t> ask_for_copy() {
   return std::nullopt;
 }
 
-json::array copies_json(const std::string& path, const disk::SuperblockCopies& copies) {
-  json::array all;
+struct RecordedSuperblock {
+  std::size_t copy{};
+  wire::Offset offset{};
+  Sequence sequence;
+  std::optional<VolumeGeometry> geometry{};
+  std::optional<UseOfVolume> use{};
+  std::optional<std::string> trouble{};  // in place of those two
+};
+BOOST_DESCRIBE_STRUCT(RecordedSuperblock, (), (copy, offset, sequence, geometry, use, trouble))
+void json_keys(mapping::Keys<RecordedSuperblock>& keys) {
+  using S = RecordedSuperblock;
+  keys.omit_default(&S::geometry, &S::use, &S::trouble);
+}
+
+std::vector<json::object> copies_json(const std::string& path,
+                                      const disk::SuperblockCopies& copies) {
+  std::vector<json::object> all;
   for (const auto& copy : copies) {
-    json::object out{
-        {"copy", all.size()}, {"offset", copy.offset}, {"sequence", copy.sequence.value}};
+    RecordedSuperblock out{all.size(), copy.offset, copy.sequence};
     if (copy.said) {
-      out["geometry"] = geometry_json(path, copy.said->geometry);
-      out["use"] = use_json(copy.said->state);
+      out.geometry = shown_geometry(path, copy.said->geometry);
+      out.use = shown_use(copy.said->state);
     } else {
-      out["trouble"] = copy.trouble;
+      out.trouble = copy.trouble;
     }
-    all.push_back(std::move(out));
+    all.push_back(mapping::write_object(out));
   }
   return all;
 }

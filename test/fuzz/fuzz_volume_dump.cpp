@@ -73,11 +73,10 @@ void look() {
       for (const auto twin : {wire::kTwinA, wire::kTwinB}) {
         const auto found = disk::look_at(volume(), cell, twin);
         WARDOM_CHECK(found.has_value());
-        boost::json::object owner;
-        ctl::add_owner(owner, geometry(), cell);
+        ctl::owner_of_cell(geometry(), cell);
         if (found->extent.state != wire::ExtentState::valid) continue;
-        const auto record = ctl::record_json(region, found->extent.payload,
-                                             found->extent.head.level);
+        const auto record = mapping::write(
+            ctl::dumped_record(region, found->extent.payload, found->extent.head.level));
         WARDOM_CHECK(record.is_null() == !found->fault.empty());
       }
   disk::survey(volume());

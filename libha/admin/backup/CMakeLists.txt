@@ -1,2 +1,3 @@
 # `wardomctl config backup` and `config restore`, apart from their command line.
-wardom_layer(backup SOURCES backup_file.cpp restore.cpp DEPENDS config corosync_conf proc rules)
+wardom_layer(backup SOURCES backup_file.cpp restore.cpp
+             DEPENDS api config corosync_conf json policy proc rules)

@@ -8,36 +8,47 @@
 #include <utility>
 
 #include "libha/adapters/cluster/corosync_conf/device_file.hpp"
+#include "libha/api/commands.hpp"
 #include "libha/base/input/text.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/config/install_file.hpp"
 
 namespace wardom::backup {
 namespace {
 
 namespace json = boost::json;
-using json_lookup::list_at;
-using json_lookup::text_at;
-using json_lookup::value_at;
 
 constexpr const char* kFormat = "wardom-backup";
 constexpr int kFormatVersion = 1;
 constexpr const char* kCorosyncKey = "/etc/corosync/authkey";
 
-Result<json::array> guests_with_definitions(const rules::Ask& ask, json::array guests) {
-  for (auto& guest : guests) {
-    const auto shown = ask({{"do", "guest-show"}, {"guest", text_at(guest, "/uuid")}});
-    if (shown.exit_code != kDone) return failure(shown.error + "; run this again");
-    guest.as_object()["xml"] = text_at(shown.result, "/xml");
-    guest.as_object()["needs"] = list_at(shown.result, "/needs");
-    guest.as_object()["disks_on"] = value_at(shown.result, "/disks_on");
-  }
-  return guests;
+struct FileFormat {
+  std::string format;
+  int version{0};
+};
+BOOST_DESCRIBE_STRUCT(FileFormat, (), (format, version))
+void json_keys(mapping::Keys<FileFormat>& keys) { keys.may_lack().tolerate_wrong_values(); }
+
+struct StoredFile {
+  std::string path;
+  std::optional<std::string> text{};
+  std::string hex{};
+};
+BOOST_DESCRIBE_STRUCT(StoredFile, (), (path, text, hex))
+void json_keys(mapping::Keys<StoredFile>& keys) { keys.omit_default(); }
+
+struct StoredBackup : FileFormat {
+  std::string made, cluster, domain;
+  std::vector<StoredFile> files;
+  std::vector<SavedGuest> guests;
+};
+BOOST_DESCRIBE_STRUCT(StoredBackup, (FileFormat), (made, cluster, domain, files, guests))
+void json_keys(mapping::Keys<StoredBackup>& keys) {
+  keys.may_lack().require(&StoredBackup::guests);
 }
 
-Result<SavedFile> saved_file(const json::value& entry) {
-  SavedFile file{text_at(entry, "/path"), text_at(entry, "/text")};
-  const auto hex = text_at(entry, "/hex");
+Result<SavedFile> saved_file(const StoredFile& entry) {
+  SavedFile file{entry.path, entry.text.value_or("")};
+  const auto& hex = entry.hex;
   if (hex.size() % 2 != 0 || hex.find_first_not_of("0123456789ABCDEF") != std::string::npos)
     return failure("its copy of " + input::printable(file.path) +
                    " is damaged; use another backup");
@@ -81,15 +92,19 @@ Result<Backup> make_backup(const rules::Ask& ask, bool with_secrets) {
   const auto checked = check_config(text.value());
   if (!checked.problems.empty())
     return failure(to_text(checked.problems.front(), kDefaultConfigFile));
-  const auto exported = ask({{"do", "guest-export"}});
+  const auto exported = rules::ask_for<api::ExportRules>(ask);
   if (exported.exit_code != kDone) return failure(exported.error);
-  auto guests = guests_with_definitions(ask, list_at(exported.result, "/guests"));
-  if (!guests) return guests.error();
   Backup backup{copy_stamp(),
                 checked.config.cluster.name,
-                text_at(exported.result, "/domain"),
+                exported.reply->domain,
                 {{kDefaultConfigFile, text.value()}},
-                std::move(guests).value()};
+                {}};
+  for (const auto& guest : exported.reply->guests) {
+    const auto shown = rules::ask_for<api::ShowGuest>(ask, {guest.uuid});
+    if (!shown.reply) return failure(shown.error + "; run this again");
+    backup.guests.push_back(
+        {guest, shown.reply->xml.value_or(""), shown.reply->needs, shown.reply->disks_on});
+  }
   for (const auto& file : files_to_save(checked.config)) {
     std::error_code unknown;
     if (file.secret && !with_secrets) continue;
@@ -102,21 +117,14 @@ Result<Backup> make_backup(const rules::Ask& ask, bool with_secrets) {
 }
 
 std::string backup_text(const Backup& backup) {
-  json::array files;
-  for (const auto& file : backup.files) {
-    const bool is_text = input::is_utf8(file.content);
-    files.push_back(json::object{
-        {"path", file.path},
-        {is_text ? "text" : "hex", is_text ? file.content : boost::algorithm::hex(file.content)}});
-  }
-  return json::serialize(json::object{{"format", kFormat},
-                                      {"version", kFormatVersion},
-                                      {"made", backup.made},
-                                      {"cluster", backup.cluster},
-                                      {"domain", backup.domain},
-                                      {"files", std::move(files)},
-                                      {"guests", backup.guests}}) +
-         "\n";
+  StoredBackup stored{
+      {kFormat, kFormatVersion}, backup.made, backup.cluster, backup.domain, {}, backup.guests};
+  for (const auto& file : backup.files)
+    if (input::is_utf8(file.content))
+      stored.files.push_back({.path = file.path, .text = file.content});
+    else
+      stored.files.push_back({.path = file.path, .hex = boost::algorithm::hex(file.content)});
+  return json::serialize(mapping::write(stored)) + "\n";
 }
 
 Result<Backup> parse_backup(std::string_view bytes) {
@@ -126,21 +134,19 @@ Result<Backup> parse_backup(std::string_view bytes) {
   const auto root = json::parse(text.value(), error);
   if (error == json::error::incomplete)
     return failure("it is cut short; copy it again, or use another backup");
-  if (error || text_at(root, "/format") != kFormat)
+  const auto head = mapping::read<FileFormat>(root);
+  if (error || !head || head.value().format != kFormat)
     return failure("it is damaged, or is no file of `wardomctl config backup`");
-  if (value_at(root, "/version") != kFormatVersion)
+  if (head.value().version != kFormatVersion)
     return failure("it was made by a newer release of Wardom; restore it with that release");
-  if (!value_at(root, "/guests").is_array() ||
-      !std::ranges::all_of(list_at(root, "/guests"), [](const json::value& guest) {
-        return parse_bits(text_at(guest, "/uuid")) && value_at(guest, "/rules").is_object();
-      }))
-    return failure("its list of guests is damaged; use another backup");
-  Backup backup{text_at(root, "/made"),
-                text_at(root, "/cluster"),
-                text_at(root, "/domain"),
-                {},
-                list_at(root, "/guests")};
-  for (const auto& entry : list_at(root, "/files")) {
+  auto read = mapping::read<StoredBackup>(root);
+  if (!read) return failure("it is damaged: " + read.error().message + "; use another backup");
+  auto& stored = read.value();
+  for (const auto& guest : stored.guests)
+    if (!parse_bits(guest.uuid))
+      return failure("its list of guests is damaged; use another backup");
+  Backup backup{stored.made, stored.cluster, stored.domain, {}, std::move(stored.guests)};
+  for (const auto& entry : stored.files) {
     auto file = saved_file(entry);
     if (!file) return file.error();
     backup.files.push_back(std::move(file).value());

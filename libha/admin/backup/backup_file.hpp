@@ -2,13 +2,14 @@
 // (docs/automation.md). A file that is not UTF-8 is stored as "hex", any other as "text".
 #pragma once
 
-#include <boost/json/array.hpp>
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "libha/admin/rules/apply.hpp"
+#include "libha/api/rules.hpp"
 #include "libha/config/named_files.hpp"
 #include "libha/core/base/result.hpp"
 
@@ -22,12 +23,22 @@ struct SavedFile {
   bool secret{false};
 };
 
+struct SavedGuest : api::ExportedGuest {
+  std::string xml;
+  std::vector<std::string> needs;
+  std::optional<std::string> disks_on;
+};
+BOOST_DESCRIBE_STRUCT(SavedGuest, (api::ExportedGuest), (xml, needs, disks_on))
+inline void json_keys(mapping::Keys<SavedGuest>& keys) {
+  keys.may_lack().require(&SavedGuest::uuid, &SavedGuest::rules);
+}
+
 struct Backup {
   std::string made;  // as 20250131T120000Z
   std::string cluster;
   std::string domain;
   std::vector<SavedFile> files;  // wardom.toml is the first
-  boost::json::array guests;     // as "guest-export" has them, with "xml", "needs" and "disks_on"
+  std::vector<SavedGuest> guests;
 };
 
 // Besides wardom.toml. No other file is saved, or taken from a backup.

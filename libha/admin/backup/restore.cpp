@@ -9,8 +9,8 @@
 #include <set>
 #include <utility>
 
+#include "libha/api/policy/guest_settings.hpp"
 #include "libha/base/input/text.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/base/proc/child.hpp"
 #include "libha/base/text/join.hpp"
 #include "libha/config/install_file.hpp"
@@ -21,8 +21,7 @@ namespace wardom::backup {
 namespace {
 
 namespace json = boost::json;
-using json_lookup::list_at;
-using json_lookup::text_at;
+using SettingKind = api::ValueForm::Kind;
 
 bool is_missing(const std::string& path) {
   std::error_code unknown;
@@ -30,25 +29,17 @@ bool is_missing(const std::string& path) {
          std::filesystem::file_type::not_found;
 }
 
-std::set<std::string> uuids_in(const json::value& listing) {
-  std::set<std::string> uuids;
-  for (const auto& guest : list_at(listing, "/guests")) uuids.insert(text_at(guest, "/uuid"));
-  return uuids;
-}
-
 // What a guest had at the backup, and a definition with these needs lacks. Empty: nothing. An image
 // beneath a later snapshot is still a need.
-std::string lost_data(const json::value& saved, const json::array& needs, const Config& config) {
-  const auto has = [&](const std::string& one) {
-    return std::ranges::count(needs, one.c_str()) > 0;
-  };
-  if (const auto* host = config.find_host(text_at(saved, "/disks_on"));
+std::string lost_data(const SavedGuest& saved, const std::vector<std::string>& needs,
+                      const Config& config) {
+  const auto has = [&](const std::string& one) { return std::ranges::count(needs, one) > 0; };
+  if (const auto* host = config.find_host(saved.disks_on.value_or(""));
       host != nullptr && !has(need::make(need::kBound, std::to_string(host->id.value))))
     return "its local disks on " + host->name;
-  for (const auto& had : list_at(saved, "/needs"))
+  for (const auto& one : saved.needs)
     for (const auto kind : {need::kDisk, need::kDevice, need::kVolume, need::kState})
-      if (const auto one = text_at(had, ""); one.starts_with(kind) && !has(one))
-        return input::printable(one.substr(kind.size()));
+      if (one.starts_with(kind) && !has(one)) return input::printable(one.substr(kind.size()));
   return {};
 }
 
@@ -58,7 +49,7 @@ class Restorer {
       : backup_(backup), options_(options), ask_(ask) {}
 
   Restored run(const rules::Progress& progress) {
-    const auto exported = ask_({{"do", "guest-export"}});
+    const auto exported = rules::ask_for<api::ExportRules>(ask_);
     if (!check_cluster(exported)) return result_;
     if (exported.heard == control::Heard::nobody) {
       if (write_files())
@@ -68,7 +59,7 @@ class Restorer {
             "one with `wardomctl volume format`, and set volume.uuid in wardom.toml");
       return result_;
     }
-    if (!choose_guests(exported.result) || !define_guests()) return result_;
+    if (!choose_guests(*exported.reply) || !define_guests()) return result_;
     auto plan = rules::plan_rules(ask_, listed_, options_.file);
     result_.outcome = std::move(plan.outcome);
     if (result_.outcome.code == kDone) check_data(plan.changes);
@@ -85,17 +76,17 @@ class Restorer {
     return false;
   }
 
-  bool check_cluster(const control::Answer& exported) {
+  bool check_cluster(const control::Called<api::ExportedRules>& exported) {
     if (exported.exit_code != kDone && exported.heard != control::Heard::nobody)
       return end(kFailed, exported.error);
-    auto cluster = text_at(exported.result, "/cluster");
+    auto cluster = exported.reply ? exported.reply->cluster : "";
     if (const auto text = read_config_file(kDefaultConfigFile); text && cluster.empty())
       cluster = check_config(text.value()).config.cluster.name;
     if (!cluster.empty() && cluster != backup_.cluster)
       return end(kRefused, options_.file + " is a backup of cluster " + backup_.cluster +
                                ", and this host belongs to " + cluster + "; give one of " +
                                cluster);
-    if (const auto domain = text_at(exported.result, "/domain");
+    if (const auto domain = exported.reply ? exported.reply->domain : "";
         !domain.empty() && domain != backup_.domain)
       return end(kRefused, options_.file + " has the guests of domain " +
                                input::printable(backup_.domain) + ", and this host belongs to " +
@@ -107,8 +98,7 @@ class Restorer {
   void check_data(const std::vector<rules::GuestChange>& changes) {
     const auto config = check_config(backup_.files.front().content).config;
     for (const auto& saved : backup_.guests) {
-      const auto guest =
-          std::ranges::find(changes, text_at(saved, "/uuid"), &rules::GuestChange::uuid);
+      const auto guest = std::ranges::find(changes, saved.uuid, &rules::GuestChange::uuid);
       if (guest == changes.end() || !guest->protects || !guest->is_defined ||
           running_.contains(guest->name))
         continue;
@@ -144,19 +134,19 @@ class Restorer {
     return true;
   }
 
-  bool choose_guests(const json::value& exported) {
-    const auto others =
-        control::with_reply<api::ListUnprotected>(ask_(api::request_of<api::ListUnprotected>({})));
+  bool choose_guests(const api::ExportedRules& exported) {
+    const auto others = rules::ask_for<api::ListUnprotected>(ask_);
     if (others.exit_code != kDone) return end(kFailed, others.error);
     for (const auto& guest : others.reply->running) running_.insert(guest.name);
-    const auto recorded = uuids_in(exported);
+    std::set<std::string> recorded;
+    for (const auto& guest : exported.guests) recorded.insert(guest.uuid);
     std::set<std::string> defined;
     for (const auto& guest : others.reply->guests) defined.insert(to_uuid(guest.uuid));
     std::set<std::string> left_out;
     std::vector<std::string> missing;
     for (const auto& entry : backup_.guests) {
-      auto guest = rules::exported_guest(entry.get_object());
-      const bool is_pacemakers = text_at(entry, "/manager") == "pacemaker";
+      auto guest = rules::exported_guest(entry);
+      const bool is_pacemakers = entry.manager == Manager::pacemaker;
       const bool is_gone = !recorded.contains(guest.uuid) && !defined.contains(guest.uuid);
       if (is_pacemakers && !recorded.contains(guest.uuid)) {
         result_.notes.push_back(input::printable(guest.name) + " is Pacemaker's; run this again " +
@@ -172,10 +162,10 @@ class Restorer {
       left_out.insert({guest.name, guest.uuid});
     }
     for (auto& guest : listed_)
-      forget(guest.rules, "after",
+      forget(guest.rules, SettingKind::guests,
              [&](const std::string& name) { return left_out.contains(name); });
     forget_removed_hosts();
-    const bool all_answer = list_at(others.result, "/silent").empty();
+    const bool all_answer = others.reply->silent.empty();
     if (!all_answer && !to_define_.empty())
       return end(kRefused,
                  "a host does not answer, and may have the guests that would be defined; start it, "
@@ -183,14 +173,18 @@ class Restorer {
     return account_for(missing);
   }
 
+  // In every setting of that kind.
   template <class Test>
-  static void forget(json::object& rules, const char* key, const Test& is_gone) {
-    auto* names = rules.if_contains(key);
-    if (names == nullptr || !names->is_array()) return;
-    auto& list = names->get_array();
-    const auto gone = std::ranges::remove_if(
-        list, [&](const json::value& name) { return is_gone(text_at(name, "")); });
-    list.erase(gone.begin(), gone.end());
+  static void forget(json::object& rules, SettingKind kind, const Test& is_gone) {
+    for (const auto& setting : api::guest_settings()) {
+      auto* names = rules.find(setting.key);
+      if (setting.form.kind != kind || names == rules.end() || !names->value().is_array()) continue;
+      auto& list = names->value().get_array();
+      const auto gone = std::ranges::remove_if(list, [&](const json::value& name) {
+        return name.is_string() && is_gone(std::string(name.get_string()));
+      });
+      list.erase(gone.begin(), gone.end());
+    }
   }
 
   void forget_removed_hosts() {
@@ -198,12 +192,11 @@ class Restorer {
     if (!config) return;
     std::set<std::string> removed;
     for (auto& guest : listed_)
-      for (const char* key : {"prefer", "avoid"})
-        forget(guest.rules, key, [&](const std::string& name) {
-          if (config.value().find_host(name) != nullptr) return false;
-          removed.insert(input::printable(name));
-          return true;
-        });
+      forget(guest.rules, SettingKind::hosts, [&](const std::string& name) {
+        if (config.value().find_host(name) != nullptr) return false;
+        removed.insert(input::printable(name));
+        return true;
+      });
     for (const auto& name : removed)
       result_.notes.push_back("wardom.toml has no host " + name +
                               ", so no guest prefers or avoids it");
@@ -222,13 +215,13 @@ class Restorer {
   bool define_guests() {
     constexpr std::chrono::seconds kDefineTimeout{60};
     for (const auto* guest : to_define_) {
-      const auto name = input::printable(text_at(*guest, "/name"));
+      const auto name = input::printable(guest->name);
       if (options_.dry_run) {
         result_.defined.push_back(name);
         continue;
       }
       const auto ran = proc::run_child({"virsh", "-c", "qemu:///system", "define", "/dev/stdin"},
-                                       kDefineTimeout, text_at(*guest, "/xml"));
+                                       kDefineTimeout, guest->xml);
       if (ran.code != 0)
         return end(kFailed, "libvirt does not define " + name + ": " +
                                 input::printable(input::trim(ran.said)));
@@ -244,8 +237,7 @@ class Restorer {
   void note_guests_that_are_off() {
     std::set<std::string> ran;
     for (const auto& guest : backup_.guests)
-      if (text_at(guest, "/wanted") == "running" && !running_.contains(text_at(guest, "/name")))
-        ran.insert(text_at(guest, "/uuid"));
+      if (guest.wanted == Wanted::running && !running_.contains(guest.name)) ran.insert(guest.uuid);
     std::vector<std::string> off;
     for (const auto& change : result_.changes)
       if (change.protects && ran.contains(change.uuid)) off.push_back(shell_word(change.name));
@@ -260,7 +252,7 @@ class Restorer {
   const RestoreOptions& options_;
   const rules::Ask& ask_;
   std::vector<rules::ListedGuest> listed_;
-  std::vector<const json::value*> to_define_;
+  std::vector<const SavedGuest*> to_define_;
   std::set<std::string> running_;  // names of guests that are not protected
   Restored result_;
 };

@@ -13,6 +13,7 @@ namespace wardom::backup {
 
 // What becomes of a guest that no host has.
 enum class Missing : std::uint8_t { refuse, skip, define };
+BOOST_DESCRIBE_ENUM(Missing, refuse, skip, define)
 
 struct RestoreOptions {
   std::string file;  // for messages

@@ -13,16 +13,23 @@
 #include "libha/base/proc/descriptor.hpp"
 
 namespace wardom::volume_admin {
+namespace {
+
+struct EntryStamp {
+  std::int64_t ms{};
+  uid_t uid{};
+};
+BOOST_DESCRIBE_STRUCT(EntryStamp, (), (ms, uid))
+
+}  // namespace
 
 AuditLog::AuditLog(std::string path, Mirror mirror)
     : path_(std::move(path)), mirror_(std::move(mirror)) {}
 
 Result<void> AuditLog::append(boost::json::object entry) const {
-  entry["ms"] = std::chrono::duration_cast<std::chrono::milliseconds>(
-                    std::chrono::system_clock::now().time_since_epoch())
-                    .count();
-  entry["uid"] = ::getuid();
-  auto line = boost::json::serialize(entry);
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  const EntryStamp stamp{now / std::chrono::milliseconds{1}, ::getuid()};
+  auto line = boost::json::serialize(mapping::overlaid(std::move(entry), stamp));
   mirror_(line);
   line += "\n";
   const proc::Descriptor file(
@@ -35,17 +42,16 @@ Result<void> AuditLog::append(boost::json::object entry) const {
   return failure(path_ + ": " + std::strerror(error));
 }
 
-Outcome<boost::json::object> AuditLog::record_repair(boost::json::object entry,
-                                                     const std::string& subject,
-                                                     const std::function<Result<void>()>& write,
-                                                     const Progress& progress) const {
-  entry["done"] = nullptr;
-  if (auto stored = append(entry); !stored)
+Outcome<RepairEntry> AuditLog::record_repair(RepairEntry entry, const std::string& subject,
+                                             const std::function<Result<void>()>& write,
+                                             const Progress& progress) const {
+  if (auto stored = append(mapping::write_object(entry)); !stored)
     return failed("not repaired, since it cannot be put on record: " + stored.error().message);
   const auto done = write();
-  entry["done"] = done.has_value();
-  if (!done) entry["error"] = done.error().message;
-  if (auto stored = append(entry); !stored) progress(Notice::audit_failed, stored.error().message);
+  entry.done = done.has_value();
+  if (!done) entry.error = done.error().message;
+  if (auto stored = append(mapping::write_object(entry)); !stored)
+    progress(Notice::audit_failed, stored.error().message);
   if (!done) return failed(subject + ": " + done.error().message);
   return entry;
 }

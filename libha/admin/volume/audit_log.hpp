@@ -2,12 +2,35 @@
 #pragma once
 
 #include <boost/json/object.hpp>
+#include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "libha/admin/volume/outcome.hpp"
+#include "libha/base/json/mapping.hpp"
 
 namespace wardom::volume_admin {
+
+// Of `volume repair` and `volume restore`.
+struct RepairEntry {
+  std::string do_, path;
+  std::optional<std::string> uuid{}, cell{};
+  std::optional<std::vector<std::uint64_t>> offsets{};
+  std::optional<std::string> because{}, writes{};
+  std::vector<boost::json::object> were{};  // superblocks that contradicted each other
+  std::optional<bool> superblocks{};        // this and `cells`: what is restored
+  std::optional<std::vector<std::string>> cells{};
+  std::optional<bool> done{};  // none: it begins
+  std::optional<std::string> error{};
+};
+BOOST_DESCRIBE_STRUCT(RepairEntry, (),
+                      (do_, path, uuid, cell, offsets, because, writes, were, superblocks, cells,
+                       done, error))
+inline void json_keys(mapping::Keys<RepairEntry>& keys) {
+  keys.omit_default().require(&RepairEntry::do_, &RepairEntry::path, &RepairEntry::done);
+}
 
 class AuditLog {
  public:
@@ -21,9 +44,9 @@ class AuditLog {
 
   // Runs `write` between two entries, and only if the first one is stored. Returns the second.
   // `subject` names what is written, in an error message.
-  Outcome<boost::json::object> record_repair(boost::json::object entry, const std::string& subject,
-                                             const std::function<Result<void>()>& write,
-                                             const Progress& progress) const;
+  Outcome<RepairEntry> record_repair(RepairEntry entry, const std::string& subject,
+                                     const std::function<Result<void>()>& write,
+                                     const Progress& progress) const;
 
  private:
   std::string path_;

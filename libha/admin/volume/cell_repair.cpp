@@ -1,8 +1,6 @@
 #include "libha/admin/volume/cell_repair.hpp"
 
 #include <algorithm>
-#include <boost/json/array.hpp>
-#include <boost/json/value.hpp>
 #include <chrono>
 #include <utility>
 #include <vector>
@@ -169,8 +167,7 @@ Outcome<CellRepair> CellRepair::prepare(disk::VolumeFile volume, const RepairReq
                     justification.value());
 }
 
-Outcome<boost::json::object> CellRepair::apply(const AuditLog& audit,
-                                               const Progress& progress) const {
+Outcome<RepairEntry> CellRepair::apply(const AuditLog& audit, const Progress& progress) const {
   if (const auto now = disk::read_superblocks(*volume_.io(), path_);
       now && now.value().state.use != VolumeUse::in_use)
     return repair_refused(path_ + " is being moved or changed now");
@@ -178,16 +175,17 @@ Outcome<boost::json::object> CellRepair::apply(const AuditLog& audit,
   for (std::size_t i = 0; i < extents_.size(); ++i)
     if (again[i].last_write != extents_[i].last_write)
       return repair_refused("somebody has written " + name_ + " meanwhile");
-  boost::json::array offsets;
+  std::vector<std::uint64_t> offsets;
+  offsets.reserve(plan_.twins.size());
   for (const auto twin : plan_.twins)
     offsets.push_back(*volume_.layout().offset(plan_.cell, wire::Twin{twin}));
-  boost::json::object entry{{"do", "volume-repair"},
-                            {"path", path_},
-                            {"uuid", to_uuid(volume_.geometry().volume_uuid)},
-                            {"cell", name_},
-                            {"offsets", std::move(offsets)},
-                            {"because", justification_},
-                            {"writes", plan_.description}};
+  RepairEntry entry{.do_ = "volume-repair",
+                    .path = path_,
+                    .uuid = to_uuid(volume_.geometry().volume_uuid),
+                    .cell = name_,
+                    .offsets = std::move(offsets),
+                    .because = justification_,
+                    .writes = plan_.description};
   const auto write = [this]() -> Result<void> {
     for (const auto twin : plan_.twins)
       if (auto done = write_extent(wire::Twin{twin}); !done) return done;

@@ -3,7 +3,6 @@
 // is gone. The caller has the plan confirmed, and then calls apply().
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <functional>
 #include <optional>
 #include <string>
@@ -36,7 +35,7 @@ class CellRepair {
   const RepairPlan& plan() const { return plan_; }
 
   // Refused if the cell or the volume's state has changed since. Returns the audit entry.
-  Outcome<boost::json::object> apply(const AuditLog& audit, const Progress& progress) const;
+  Outcome<RepairEntry> apply(const AuditLog& audit, const Progress& progress) const;
 
  private:
   CellRepair(std::string path, disk::VolumeFile volume, Extents extents, RepairPlan plan,

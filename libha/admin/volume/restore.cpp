@@ -1,7 +1,5 @@
 #include "libha/admin/volume/restore.hpp"
 
-#include <boost/json/array.hpp>
-#include <boost/json/value.hpp>
 #include <chrono>
 #include <filesystem>
 #include <map>
@@ -162,7 +160,8 @@ Outcome<RestoreResult> restore_volume(const RestoreRequest& request, const Audit
   if (!volume) return repair_refused(volume.error().message);
   const Restorer restorer(copies, std::move(volume).value(), wiped);
   const auto lost = restorer.find_lost(progress);
-  boost::json::array names;
+  std::vector<std::string> names;
+  names.reserve(lost.size());
   for (const auto& cell : lost) names.emplace_back(wire::to_text(cell));
   const auto write = [&]() -> Result<void> {
     if (auto done = restorer.write(lost); !done) return done;
@@ -174,8 +173,8 @@ Outcome<RestoreResult> restore_volume(const RestoreRequest& request, const Audit
                    "protected guest, stop wardomd and wardom-keeper there, and run this again");
   };
   auto entry = audit.record_repair(
-      {{"do", "volume-restore"}, {"path", path}, {"superblocks", wiped}, {"cells", names}}, path,
-      write, progress);
+      {.do_ = "volume-restore", .path = path, .superblocks = wiped, .cells = names}, path, write,
+      progress);
   if (!entry) return entry.error();
   return RestoreResult{wiped, lost, std::move(entry).value()};
 }

@@ -3,7 +3,6 @@
 // others, and the superblocks.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <string>
 #include <vector>
 
@@ -22,7 +21,7 @@ struct RestoreRequest {
 struct RestoreResult {
   bool superblocks{false};
   std::vector<Cell> cells;
-  boost::json::object audit_entry;
+  RepairEntry audit_entry;
 };
 
 Outcome<RestoreResult> restore_volume(const RestoreRequest& request, const AuditLog& audit,

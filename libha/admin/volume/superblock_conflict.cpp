@@ -1,7 +1,6 @@
 #include "libha/admin/volume/superblock_conflict.hpp"
 
 #include <algorithm>
-#include <boost/json/value.hpp>
 #include <chrono>
 #include <utility>
 #include <vector>
@@ -117,21 +116,21 @@ Result<void> SuperblockConflict::check_choice(std::size_t chosen) const {
   return success();
 }
 
-Outcome<boost::json::object> SuperblockConflict::resolve(std::size_t chosen,
-                                                         boost::json::array before,
-                                                         const AuditLog& audit,
-                                                         const Progress& progress) const {
+Outcome<RepairEntry> SuperblockConflict::resolve(std::size_t chosen,
+                                                 std::vector<boost::json::object> before,
+                                                 const AuditLog& audit,
+                                                 const Progress& progress) const {
   if (auto safe = check_choice(chosen); !safe) return repair_refused(safe.error().message);
   const auto now = disk::superblock_copies(*io_);
   for (std::size_t i = 0; i < now.size(); ++i)
     if (now[i].said != copies_[i].said || now[i].sequence != copies_[i].sequence)
       return repair_refused("somebody has written a superblock meanwhile");
-  boost::json::object entry{{"do", "volume-repair"},
-                            {"path", path_},
-                            {"uuid", to_uuid(uuid_of(copies_[chosen]))},
-                            {"cell", "superblock"},
-                            {"because", "a person chose copy " + std::to_string(chosen)},
-                            {"were", std::move(before)}};
+  RepairEntry entry{.do_ = "volume-repair",
+                    .path = path_,
+                    .uuid = to_uuid(uuid_of(copies_[chosen])),
+                    .cell = "superblock",
+                    .because = "a person chose copy " + std::to_string(chosen),
+                    .were = std::move(before)};
   return audit.record_repair(
       std::move(entry), path_, [&] { return disk::settle_superblocks(*io_, copies_, chosen); },
       progress);

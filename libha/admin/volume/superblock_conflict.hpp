@@ -7,7 +7,6 @@
 // valid, and if they write to neither, the operator decides.
 #pragma once
 
-#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <cstddef>
 #include <map>
@@ -15,6 +14,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "libha/adapters/volume/disk/volume_file.hpp"
 #include "libha/admin/volume/audit_log.hpp"
@@ -42,8 +42,8 @@ class SuperblockConflict {
 
   // Makes all copies state what `chosen` does, unless hosts may depend on another one. `before`
   // describes the copies in the audit entry, which is returned.
-  Outcome<boost::json::object> resolve(std::size_t chosen, boost::json::array before,
-                                       const AuditLog& audit, const Progress& progress) const;
+  Outcome<RepairEntry> resolve(std::size_t chosen, std::vector<boost::json::object> before,
+                               const AuditLog& audit, const Progress& progress) const;
 
  private:
   SuperblockConflict(std::string path, std::shared_ptr<disk::BlockIo> io,

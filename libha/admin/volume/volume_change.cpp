@@ -2,7 +2,6 @@
 
 #include <sys/random.h>
 
-#include <boost/json/value.hpp>
 #include <chrono>
 #include <fstream>
 #include <utility>
@@ -18,6 +17,13 @@
 
 namespace wardom::volume_admin {
 namespace {
+
+struct ChangeEntry {
+  std::string do_, path, uuid, to;
+  std::uint64_t change{};
+  std::string what;
+};
+BOOST_DESCRIBE_STRUCT(ChangeEntry, (), (do_, path, uuid, to, change, what))
 
 std::uint64_t new_change_number() {
   std::uint64_t number = 0;
@@ -195,16 +201,17 @@ void VolumeChange::erase_move_target() const {
 Result<void> VolumeChange::append_audit(const VolumeState& state, const char* what) const {
   const bool planned = disk::planned_hold(state).has_value();
   const bool is_move = !state.path.empty();
-  return audit_.append({{"do", planned   ? "volume-hold"
-                               : is_move ? "volume-move"
-                                         : "volume-profile"},
-                        {"path", path_},
-                        {"uuid", to_uuid(geometry().volume_uuid)},
-                        {"to", planned   ? state.by
-                               : is_move ? state.path
-                                         : audit_profile_},
-                        {"change", state.change},
-                        {"what", what}});
+  const ChangeEntry entry{.do_ = planned   ? "volume-hold"
+                                 : is_move ? "volume-move"
+                                           : "volume-profile",
+                          .path = path_,
+                          .uuid = to_uuid(geometry().volume_uuid),
+                          .to = planned   ? state.by
+                                : is_move ? state.path
+                                          : audit_profile_,
+                          .change = state.change,
+                          .what = what};
+  return audit_.append(mapping::write_object(entry));
 }
 
 void VolumeChange::audit(const VolumeState& state, const char* what) const {

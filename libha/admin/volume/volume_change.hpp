@@ -26,6 +26,7 @@ struct Assurances {
 };
 
 enum class ChangeEnd : std::uint8_t { unchanged, moved, changed, abandoned, held, resumed };
+BOOST_DESCRIBE_ENUM(ChangeEnd, unchanged, moved, changed, abandoned, held, resumed)
 
 struct ChangeResult {
   ChangeEnd end{ChangeEnd::unchanged};
