@@ -10,14 +10,13 @@
 #include <memory>
 #include <optional>
 #include <thread>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "agents/wardomctl/audit_text.hpp"
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/history/times.hpp"
-#include "agents/wardomctl/json_text.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/base/json/mapping.hpp"
 #include "libha/features/audit/trail/query.hpp"
 #include "libha/features/audit/trail/verify.hpp"
@@ -34,16 +33,20 @@ constexpr std::chrono::milliseconds kAuditPageInterval{100};
 struct AuditOptions {
   std::string since;
   std::string until;
-  std::string host;
-  std::string user;
-  std::string subject;
-  std::string kind;
-  std::string text;
+  api::AuditRequest filters;
   std::size_t limit{audit::kDefaultLimit};
   std::string dir;
   bool as_json{false};
   bool as_csv{false};
 };
+
+struct AuditListing {
+  std::vector<api::CheckedEntry> entries{};  // the oldest first
+  bool more{false};
+  std::vector<std::string> hosts{};
+  std::vector<std::string> behind{};
+};
+BOOST_DESCRIBE_STRUCT(AuditListing, (), (entries, more, hosts, behind))
 
 // Asks wardomd, or reads the files where that is not running or a folder is named.
 class AuditSource {
@@ -52,35 +55,43 @@ class AuditSource {
     if (!dir.empty()) folder_.emplace(dir);
   }
 
-  control::Answer answer(const boost::json::object& request, std::chrono::milliseconds timeout) {
+  template <class Command>
+  control::Called<typename Command::Reply> answer(const typename Command::Request& request,
+                                                  std::chrono::milliseconds timeout) {
     if (!folder_) {
       std::this_thread::sleep_until(next_request_);
       next_request_ = std::chrono::steady_clock::now() + kAuditPageInterval;
-      auto answer = ask(socket_, request, timeout);
+      auto answer = call<Command>(socket_, request, timeout);
       if (answer.heard != control::Heard::nobody || ::access(audit::kDefaultFolder, R_OK) != 0)
         return answer;
       std::cerr << "wardomctl: wardomd is not running; this is from the files of this host alone\n";
       folder_.emplace(audit::kDefaultFolder);
     }
-    return from_files(request);
+    control::Called<typename Command::Reply> answer;
+    if (folder_->chains().empty() && folder_->chains_with_keys().empty()) {
+      answer.error = folder_->root().native() + " holds no audit trail that this user can read";
+    } else if (auto reply = from_files(request)) {
+      answer.exit_code = kDone;
+      answer.result = mapping::write(reply.value());
+      answer.reply = std::move(reply).value();
+    } else {
+      answer.exit_code = kUsage;
+      answer.error = reply.error().message;
+    }
+    return answer;
   }
 
  private:
-  control::Answer from_files(const boost::json::object& request) const {
-    control::Answer answer;
-    if (folder_->chains().empty() && folder_->chains_with_keys().empty()) {
-      answer.error = folder_->root().native() + " holds no audit trail that this user can read";
-    } else if (request.at("do") == "audit-verify") {
-      answer.exit_code = kDone;
-      answer.result = audit::verify(*folder_, {});
-    } else if (const auto query = audit::query_from(request)) {
-      answer.exit_code = kDone;
-      answer.result = audit::read_page(*folder_, query.value());
-    } else {
-      answer.exit_code = kUsage;
-      answer.error = query.error().message;
-    }
-    return answer;
+  Result<api::AuditVerdict> from_files(const api::AuditVerifyRequest& /*request*/) const {
+    return audit::verify(*folder_, {});
+  }
+
+  Result<api::AuditPage> from_files(const api::AuditRequest& request) const {
+    const auto within_limits = mapping::read<api::AuditRequest>(mapping::write(request));
+    if (!within_limits) return within_limits.error();
+    const auto query = audit::query_from(request);
+    if (!query) return query.error();
+    return audit::read_page(*folder_, query.value());
   }
 
   std::string socket_;
@@ -88,17 +99,16 @@ class AuditSource {
   std::chrono::steady_clock::time_point next_request_;
 };
 
-Result<boost::json::object> audit_request(const AuditOptions& options) {
-  boost::json::object request{{"do", "audit"},        {"host", options.host},
-                              {"user", options.user}, {"subject", options.subject},
-                              {"kind", options.kind}, {"text", options.text}};
-  for (const auto& [key, text] : {std::pair{"since", options.since}, {"until", options.until}}) {
+Result<api::AuditRequest> audit_request(const AuditOptions& options) {
+  auto request = options.filters;
+  for (const auto& [option, text, target] : {std::tuple{"--since ", options.since, &request.since},
+                                             {"--until ", options.until, &request.until}}) {
     if (text.empty()) continue;
     const auto time = past::parse_time(text, audit::now_ms());
     if (!time)
-      return failure(std::string("--") + key + " " + printable(text) +
+      return failure(option + printable(text) +
                      ": give a time such as 12h, 7d, 2026-03-01 or \"2026-03-01 18:00\"");
-    request[key] = *time;
+    *target = *time;
   }
   return request;
 }
@@ -108,34 +118,28 @@ int list_audit(const std::string& socket, const AuditOptions& options) {
   if (!made) return fail(kUsage, made.error().message);
   auto& request = made.value();
   AuditSource source(socket, options.dir);
-  boost::json::array entries;
-  boost::json::value hosts;
-  boost::json::array behind;
+  AuditListing listing;
+  auto& [entries, more, hosts, behind] = listing;
   // One more than is shown tells whether there are more.
   do {
-    request["limit"] =
-        static_cast<std::int64_t>(std::min(options.limit + 1 - entries.size(), audit::kMaxLimit));
-    const auto page = source.answer(request, kAuditPageTimeout);
-    if (page.exit_code != kDone) return fail(page.exit_code, page.error);
-    for (const auto& entry : field_list(page.result, "entries")) entries.push_back(entry);
-    hosts = field_list(page.result, "hosts");
-    behind = field_list(page.result, "behind");
-    request["cursor"] = json_lookup::text_at(page.result, "/next");
-  } while (entries.size() <= options.limit && request["cursor"] != "");
-  const bool more = entries.size() > options.limit;
+    request.limit = std::min(options.limit + 1 - entries.size(), audit::kMaxLimit);
+    const auto page = source.answer<api::ListAudit>(request, kAuditPageTimeout);
+    if (!page.reply) return fail(page.exit_code, page.error);
+    entries.insert(entries.end(), page.reply->entries.begin(), page.reply->entries.end());
+    hosts = page.reply->hosts;
+    behind = page.reply->behind;
+    request.cursor = page.reply->next.value_or("");
+  } while (entries.size() <= options.limit && !request.cursor.empty());
+  more = entries.size() > options.limit;
   if (more) entries.resize(options.limit);
   std::ranges::reverse(entries);
   if (options.as_json)
-    std::cout << json_text({{"entries", std::move(entries)},
-                            {"more", more},
-                            {"hosts", hosts},
-                            {"behind", behind}})
-              << "\n";
+    print_json(mapping::write(listing));
   else
     std::cout << (options.as_csv ? audit_csv(entries)
                                  : audit_table(entries, Paint(stdout_takes_colours())));
   if (!behind.empty() && !options.as_json)
-    std::cerr << "wardomctl: this host still lacks entries of " << serialize(behind)
+    std::cerr << "wardomctl: this host still lacks entries of " << serialize(mapping::write(behind))
               << "; ask again later, or ask those hosts\n";
   if (more && !options.as_json)
     std::cerr << "wardomctl: older entries are left out; --limit or --until shows them\n";
@@ -143,14 +147,10 @@ int list_audit(const std::string& socket, const AuditOptions& options) {
 }
 
 int verify_audit(const std::string& socket, const AuditOptions& options) {
-  const std::chrono::milliseconds timeout = kAuditVerifyTimeout;
-  const auto answer =
-      AuditSource(socket, options.dir)
-          .answer({{"do", "audit-verify"}, {"patience_ms", timeout.count()}}, timeout);
-  if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
-  std::cout << (options.as_json ? json_text(answer.result) + "\n"
-                                : audit_verdict(answer.result, Paint(stdout_takes_colours())));
-  return json_lookup::value_at(answer.result, "/intact") == true ? kDone : kFailed;
+  const auto answer = AuditSource(socket, options.dir)
+                          .answer<api::VerifyAudit>({kAuditVerifyTimeout}, kAuditVerifyTimeout);
+  const int exit_code = show(answer, options.as_json, audit_verdict);
+  return answer.reply && !answer.reply->intact ? kFailed : exit_code;
 }
 
 }  // namespace
@@ -160,19 +160,20 @@ void add_audit_commands(CLI::App& app, const std::string& socket, int& exit_code
   auto* list = app.add_subcommand("audit", "Who changed what, on all hosts of the domain");
   auto* verify = list->add_subcommand(
       "verify", "Check that no entry was changed or removed; exit 1 if one was");
-  for (auto* command : {list, verify}) {
-    add_json_flag(*command, options->as_json);
+  add_json_flag<AuditListing>(*list, options->as_json);
+  add_json_flag<api::AuditVerdict>(*verify, options->as_json);
+  for (auto* command : {list, verify})
     command->add_option("--dir", options->dir, "Read this folder, and do not ask wardomd");
-  }
   list->add_flag("--csv", options->as_csv, "For a spreadsheet")->excludes("--json");
   list->add_option("--since", options->since, "Such as 12h, 7d or \"2026-03-01 18:00\"");
   list->add_option("--until", options->until, "The same; default: now");
-  list->add_option("--host", options->host, "Recorded on this host");
-  list->add_option("--user", options->user, "By this user; wardom: by Wardom itself");
-  list->add_option("--subject", options->subject, "About this guest or host");
-  list->add_option("--kind", options->kind, "Of this kind")
+  list->add_option("--host", options->filters.host, "Recorded on this host");
+  list->add_option("--user", options->filters.user, "By this user; wardom: by Wardom itself");
+  list->add_option("--subject", options->filters.subject, "About this guest or host");
+  list->add_option("--kind", options->filters.kind, "Of this kind")
       ->check(CLI::IsMember(mapping::enumerators<audit::Kind>().words));
-  list->add_option("--text", options->text, "With this text anywhere, in upper or lower case");
+  list->add_option("--text", options->filters.text,
+                   "With this text anywhere, in upper or lower case");
   list->add_option("--limit", options->limit, "The newest so many")
       ->check(CLI::Range(std::size_t{1}, kMaxAuditEntries))
       ->capture_default_str();

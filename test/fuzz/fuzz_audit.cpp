@@ -8,8 +8,15 @@
 #include "targets.hpp"
 
 using namespace wardom::audit;
+namespace api = wardom::api;
+namespace mapping = wardom::mapping;
 
 namespace {
+
+std::optional<Batch> batch_in(const boost::json::value& value) {
+  const auto sent = mapping::read<api::AuditBatch>(value);
+  return sent ? batch_from(sent.value()) : std::nullopt;
+}
 
 void try_line(std::string_view text) {
   const ChainName name{"n1", "0123456789abcdef"};
@@ -30,15 +37,15 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   try_line(text);
   boost::system::error_code error;
   const auto value = boost::json::parse(text, error);
-  if (const auto batch = batch_from(value)) {
+  if (const auto batch = batch_in(value)) {
     WARDOM_CHECK(batch->head.name.text().find('/') == std::string::npos);
-    WARDOM_CHECK(batch_from(to_json(*batch)) == batch);
+    WARDOM_CHECK(batch_in(mapping::write(as_sent(*batch))) == batch);
     for (const auto& line : batch->lines) try_line(line);
   }
   for (const auto& head : heads_from(value))
     WARDOM_CHECK(read_head({}, seal_head({}, head)) == head);
-  if (value.is_object())
-    if (const auto query = query_from(value.get_object()))
+  if (const auto request = mapping::read<api::AuditRequest>(value))
+    if (const auto query = query_from(request.value()))
       WARDOM_CHECK(query.value().limit >= 1 && query.value().limit <= kMaxLimit);
   return 0;
 }

@@ -94,9 +94,9 @@ TEST_CASE("audit_trail_version_1_is_frozen") {
     text += line.text + "\n";
   }
   CHECK(read_head(key, seal_head(key, batch.head)) == batch.head);
-  CHECK(batch_from(to_json(batch)) == batch);
-  released::check_frozen("audit-1.txt", text + seal_head(key, batch.head) + "\n" +
-                                            boost::json::serialize(to_json(batch)) + "\n" +
+  const auto sent = boost::json::serialize(mapping::write(as_sent(batch)));
+  CHECK(batch_from(mapping::parse<api::AuditBatch>(sent).value()) == batch);
+  released::check_frozen("audit-1.txt", text + seal_head(key, batch.head) + "\n" + sent + "\n" +
                                             digest_of({batch.head}) + "\n");
 }
 

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "libha/api/policy/guest_settings.hpp"
-#include "libha/base/json/fields.hpp"
 #include "libha/core/base/utf8.hpp"
 #include "libha/features/audit/trail/entry.hpp"
 
@@ -102,7 +101,8 @@ std::string detail_of(const std::vector<AuditWord>& words) {
 std::string audit_subject(std::string_view action, const boost::json::object& request,
                           std::string_view self) {
   const char* field = subject_field(action);
-  const auto named = *field == '\0' ? "" : text_of(request, field);
+  const auto* value = *field == '\0' ? nullptr : request.if_contains(field);
+  const auto named = value != nullptr && value->is_string() ? std::string(value->get_string()) : "";
   return named.empty() && action == "host-maintenance" ? std::string(self) : named;
 }
 

@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include <boost/asio/post.hpp>
-#include <boost/json.hpp>
 #include <utility>
 
 #include "libha/base/proc/hook_refusals.hpp"
@@ -39,9 +38,7 @@ AuditPeers audit_peers(const Config& config, const HostConfig& self, const runti
 // A viewer's questions are not to have wardomd's priority over guests.
 void read_politely() { ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), 10); }
 
-boost::json::value too_many_readers() {
-  return control::reply_error(kFailed, "too many are reading the audit trail; try again");
-}
+constexpr const char* kTooManyAuditReaders = "too many are reading the audit trail; try again";
 
 }  // namespace
 
@@ -198,25 +195,26 @@ void AuditDesk::add_problems(HostId self, std::vector<core::Problem>& problems) 
 
 // ---- reading ------------------------------------------------------------------------------------
 
-void AuditDesk::list(const boost::json::object& request, const control::Answer& answer) {
-  auto query = audit::query_from(request);
-  if (!query) return answer(control::reply_error(kUsage, query.error().message));
-  if (pages_asked_ >= kMaxAuditReaders) return answer(too_many_readers());
+void AuditDesk::list(const Call<api::ListAudit>& call) {
+  auto query = audit::query_from(call.request);
+  if (!query) return call.fail(kUsage, query.error().message);
+  if (pages_asked_ >= kMaxAuditReaders) return call.fail(kFailed, kTooManyAuditReaders);
   ++pages_asked_;
-  boost::asio::post(readers_, [this, query = std::move(query).value(), answer = answer]() mutable {
+  boost::asio::post(readers_, [this, query = std::move(query).value(),
+                               answer = call.later()]() mutable {
     read_politely();
     auto page = audit::read_page(recorder_.folder(), query);
     boost::asio::post(io_, [this, page = std::move(page), answer = std::move(answer)]() mutable {
       --pages_asked_;
-      page["behind"] = boost::json::value_from(collector_.behind());
-      answer(control::reply_with(std::move(page)));
+      page.behind = collector_.behind();
+      answer.reply(page);
     });
   });
 }
 
-void AuditDesk::verify(const boost::json::object& /*request*/, const control::Answer& answer) {
-  if (verify_next_.size() >= kMaxAuditReaders) return answer(too_many_readers());
-  verify_next_.push_back(answer);
+void AuditDesk::verify(const Call<api::VerifyAudit>& call) {
+  if (verify_next_.size() >= kMaxAuditReaders) return call.fail(kFailed, kTooManyAuditReaders);
+  verify_next_.push_back(call.later());
   begin_verify();
 }
 
@@ -226,9 +224,9 @@ void AuditDesk::begin_verify() {
     boost::asio::post(readers_, [this, witnesses = std::move(witnesses),
                                  answers = std::exchange(verify_next_, {})]() mutable {
       read_politely();
-      auto reply = control::reply_with(audit::verify(recorder_.folder(), witnesses));
+      auto reply = audit::verify(recorder_.folder(), witnesses);
       boost::asio::post(io_, [this, reply = std::move(reply), answers = std::move(answers)] {
-        for (const auto& answer : answers) answer(reply);
+        for (const auto& answer : answers) answer.reply(reply);
         verifying_ = false;
         begin_verify();
       });

@@ -4,7 +4,6 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/thread_pool.hpp>
-#include <boost/json/object.hpp>
 #include <chrono>
 #include <cstddef>
 #include <filesystem>
@@ -46,18 +45,12 @@ class AuditDesk {
   // Before the program ends.
   void flush(std::chrono::milliseconds timeout);
 
-  void list(const boost::json::object& request, const control::Answer& answer);
-  void verify(const boost::json::object& request, const control::Answer& answer);
+  void list(const Call<api::ListAudit>& call);
+  void verify(const Call<api::VerifyAudit>& call);
   // What hosts ask of each other.
-  void offer(const boost::json::object& request, const control::Answer& answer) {
-    collector_.take_offer(request, answer);
-  }
-  void heads(const boost::json::object& request, const control::Answer& answer) {
-    publisher_.serve_heads(request, answer);
-  }
-  void fetch(const boost::json::object& request, const control::Answer& answer) {
-    publisher_.serve_fetch(request, answer);
-  }
+  void offer(const Call<api::OfferAudit>& call) { collector_.take_offer(call); }
+  void heads(const Call<api::ListAuditHeads>& call) { publisher_.serve_heads(call); }
+  void fetch(const Call<api::FetchAudit>& call) { publisher_.serve_fetch(call); }
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -88,7 +81,8 @@ class AuditDesk {
   std::string expiry_trouble_;
   std::size_t pages_asked_{0};
   bool verifying_{false};
-  std::vector<control::Answer> verify_next_;  // they have asked while a check was under way
+  // They have asked while a check was under way.
+  std::vector<Responder<api::AuditVerdict>> verify_next_;
   AuditRecorder recorder_;
   AuditPublisher publisher_;
   AuditCollector collector_;

@@ -5,8 +5,6 @@
 #include <boost/json.hpp>
 #include <string>
 
-#include "libha/base/json/fields.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/audit/audit_arguments.hpp"
 #include "libha/features/commands.hpp"
@@ -14,9 +12,17 @@
 namespace wardom::daemon {
 namespace {
 
+// What keeps a request off the trail. It is read also of one that its command refuses as malformed.
+struct AuditExemptions {
+  bool dry_run{false};
+  bool audited{false};
+  std::string step{};
+};
+BOOST_DESCRIBE_STRUCT(AuditExemptions, (), (dry_run, audited, step))
+void json_keys(mapping::Keys<AuditExemptions>& keys) { keys.may_lack().tolerate_wrong_values(); }
+
 // wardomctl tells who is behind sudo. That is believed only of root.
-std::string audit_user(const control::Caller& caller, const boost::json::object& request) {
-  const auto by = text_of(request, "by");
+std::string audit_user(const control::Caller& caller, const std::string& by) {
   const auto suffix = " as " + caller.user;
   return caller.uid == 0 && by.size() > suffix.size() && by.ends_with(suffix)
              ? by.substr(0, by.size() - suffix.size())
@@ -25,11 +31,12 @@ std::string audit_user(const control::Caller& caller, const boost::json::object&
 
 audit::Entry entry_of_call(const control::Caller& caller, const boost::json::object& request,
                            std::string_view self) {
+  const auto envelope = api::envelope_of(request);
   audit::Entry entry{.kind = audit::Kind::change,
-                     .user = audit_user(caller, request),
+                     .user = audit_user(caller, envelope.by),
                      .uid = caller.uid,
                      .role = std::string(to_text(caller.role)),
-                     .action = text_of(request, "do"),
+                     .action = envelope.do_,
                      .result = audit::Outcome::requested};
   if (entry.action == "migration-request") entry.action = "guest-migrate";
   entry.subject = audit_subject(entry.action, request, self);
@@ -79,31 +86,29 @@ std::optional<audit::Entry> request_entry(const control::Caller& caller,
                                           const boost::json::object& request,
                                           std::string_view self) {
   auto entry = entry_of_call(caller, request, self);
+  const auto asked = mapping::read<AuditExemptions>(request).value();
   // Only where the field means something: elsewhere it must not hide a change.
-  const auto* dry_run = request.if_contains("dry_run");
-  if (entry.action == "guest-migrate" && dry_run != nullptr && *dry_run == true)
-    return std::nullopt;
+  if (entry.action == "guest-migrate" && asked.dry_run) return std::nullopt;
   // `migration tls-setup` records itself once, with the error of a step that fails.
-  const auto* audited = request.if_contains("audited");
-  const bool in_setup =
-      caller.role == control::Role::root && audited != nullptr && *audited == true;
-  if (entry.action == "migration-tls-forward" && (in_setup || text_of(request, "step") == "look"))
+  const bool in_setup = caller.role == control::Role::root && asked.audited;
+  if (entry.action == "migration-tls-forward" && (in_setup || asked.step == "look"))
     return std::nullopt;
   return entry;
 }
 
 audit::Entry result_entry(audit::Entry request, const boost::json::value& answer) {
-  if (json_lookup::value_at(answer, "/ok") == true) {
+  if (api::result_in(answer) != nullptr) {
     request.result = audit::Outcome::ok;
     if (request.action == "key-rotate" || request.action == "key-give-up")
       request.detail.append(request.detail.empty() ? "" : " ")
           .append("(it has begun; key-change entries tell how it ends)");
     return request;
   }
-  const bool refused = json_lookup::value_at(answer, "/exit") == kRefused;
+  const auto failed = api::error_in(answer);
+  const bool refused = failed.exit == kRefused;
   if (refused) request.kind = audit::Kind::refusal;
   request.result = refused ? audit::Outcome::refused : audit::Outcome::failed;
-  request.error = json_lookup::text_at(answer, "/error");
+  request.error = failed.error;
   return request;
 }
 

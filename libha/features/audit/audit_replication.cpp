@@ -5,8 +5,6 @@
 #include <memory>
 #include <utility>
 
-#include "libha/base/json/fields.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/audit/trail/chain.hpp"
 
@@ -16,10 +14,7 @@ namespace {
 // The first offer of a run begins so many entries back: peers of a new chain then need not ask.
 constexpr std::uint64_t kFirstOfferEntries = 16;
 constexpr std::chrono::seconds kWitnessTimeout{3};
-
-boost::json::value audit_busy() {
-  return control::reply_error(kFailed, "the audit trail's disk is busy");
-}
+constexpr const char* kAuditBusy = "the audit trail's disk is busy";
 
 std::uint64_t last_offered(const audit::Batch& batch) {
   const auto line =
@@ -56,7 +51,7 @@ void AuditPublisher::send(const std::optional<audit::Batch>& batch) {
     if (again_) announce();
     return;
   }
-  peers_.relay.announce({{"do", "audit-offer"}, {"batch", audit::to_json(*batch)}});
+  peers_.relay.announce(api::request_of<api::OfferAudit>({audit::as_sent(*batch)}));
   announced_ = {.name = batch->head.name, .seq = last_offered(*batch)};
   again_ = again_ || announced_.seq < batch->head.seq;
   pause_.expires_after(kOfferInterval);
@@ -65,45 +60,40 @@ void AuditPublisher::send(const std::optional<audit::Batch>& batch) {
   });
 }
 
-void AuditPublisher::serve_heads(const boost::json::object& request,
-                                 const control::Answer& answer) {
-  const bool taken = recorder_.work([this, answer, digest = text_of(request, "digest")] {
+void AuditPublisher::serve_heads(const Call<api::ListAuditHeads>& call) {
+  const bool taken = recorder_.work([this, answer = call.later(), digest = call.request.digest] {
     auto heads = audit::heads_of(recorder_.folder());
     if (audit::digest_of(heads) == digest) heads.clear();
-    return
-        [answer, list = audit::heads_json(std::move(heads))] { answer(control::reply_with(list)); };
+    return [answer, list = audit::newest_heads(std::move(heads))] { answer.reply(list); };
   });
-  if (!taken) answer(audit_busy());
+  if (!taken) call.fail(kFailed, kAuditBusy);
 }
 
-void AuditPublisher::serve_fetch(const boost::json::object& request,
-                                 const control::Answer& answer) {
-  const auto name = audit::ChainName::parse(text_of(request, "chain"));
-  const auto after = count_of(request, "after");
-  if (!name || !after)
-    return answer(control::reply_error(kUsage, "audit-fetch needs `chain` and `after`"));
-  const bool taken = recorder_.work([this, answer, name = *name, key = peers_.keys().front(),
-                                     after = static_cast<std::uint64_t>(*after)] {
-    const auto batch = audit::batch_after(recorder_.folder(), name, after, audit::kFetchBytes, key);
-    auto reply = batch ? control::reply_with(audit::to_json(*batch))
-                       : control::reply_error(kFailed, "there is no such chain here");
-    return [answer, reply = std::move(reply)] { answer(reply); };
+void AuditPublisher::serve_fetch(const Call<api::FetchAudit>& call) {
+  const auto name = audit::ChainName::parse(call.request.chain);
+  if (!name) return call.fail(kUsage, "audit-fetch needs `chain` and `after`");
+  const bool taken = recorder_.work([this, answer = call.later(), name = *name,
+                                     key = peers_.keys().front(), after = call.request.after] {
+    auto batch = audit::batch_after(recorder_.folder(), name, after, audit::kFetchBytes, key);
+    return [answer, batch = std::move(batch)] {
+      if (!batch) return answer.fail(kFailed, "there is no such chain here");
+      answer.reply(audit::as_sent(*batch));
+    };
   });
-  if (!taken) answer(audit_busy());
+  if (!taken) call.fail(kFailed, kAuditBusy);
 }
 
 // ---- receiving ----------------------------------------------------------------------------------
 
-void AuditCollector::take_offer(const boost::json::object& request, const control::Answer& answer) {
-  const auto* offered = request.if_contains("batch");
-  auto batch = offered == nullptr ? std::nullopt : audit::batch_from(*offered);
-  const auto from = text_of(request, kFromHost);
+void AuditCollector::take_offer(const Call<api::OfferAudit>& call) {
+  auto batch = audit::batch_from(call.request.batch);
+  const auto from = api::envelope_of(call.line).from_host;
   const auto peer =
       std::ranges::find(peers_.names, from, &decltype(peers_.names)::value_type::second);
   if (!batch || peer == peers_.names.end() || batch->head.name.host != from)
-    return answer(control::reply_error(kUsage, "this is no offer of another host's own chain"));
+    return call.fail(kUsage, "this is no offer of another host's own chain");
   if (!store(std::move(*batch), peer->first, false)) to_survey_.insert(peer->first);
-  answer(control::reply_with(nullptr));
+  call.reply(nullptr);
 }
 
 void AuditCollector::every_second() {
@@ -144,9 +134,11 @@ void AuditCollector::pause() {
 
 void AuditCollector::survey(HostId peer) {
   const auto ask = [this, peer](const std::string& digest) {
-    peers_.relay.ask(peer, {{"do", "audit-heads"}, {"digest", digest}}, kRelayAcceptTimeout,
+    peers_.relay.ask(peer, api::request_of<api::ListAuditHeads>({digest}), kRelayAcceptTimeout,
                      [this, peer](const boost::json::value& reply) {
-                       compare(peer, audit::heads_from(json_lookup::value_at(reply, "/result")));
+                       const auto* heads = api::result_in(reply);
+                       if (heads == nullptr) return pause();
+                       compare(peer, audit::heads_from(*heads));
                      });
   };
   const bool taken = recorder_.work([this, ask] {
@@ -183,11 +175,11 @@ void AuditCollector::compare(HostId peer, std::vector<audit::Head> heads) {
 
 void AuditCollector::fetch(const audit::ChainName& chain, HostId peer) {
   const auto ask = [this, chain, peer](std::uint64_t after) {
-    const boost::json::object request{
-        {"do", "audit-fetch"}, {"chain", chain.text()}, {"after", after}};
+    const auto request = api::request_of<api::FetchAudit>({chain.text(), after});
     peers_.relay.ask(peer, request, kRelayAcceptTimeout,
                      [this, chain, peer](const boost::json::value& reply) {
-                       auto batch = audit::batch_from(json_lookup::value_at(reply, "/result"));
+                       const auto sent = api::reply_of_line<api::FetchAudit>(reply);
+                       auto batch = sent ? audit::batch_from(sent.value()) : std::nullopt;
                        if (!batch) behind_.erase(chain);
                        if (!batch || !store(std::move(*batch), peer, true)) pause();
                      });
@@ -238,10 +230,10 @@ std::string AuditCollector::trouble() const {
   return {};
 }
 
-std::set<std::string> AuditCollector::behind() const {
+std::vector<std::string> AuditCollector::behind() const {
   std::set<std::string> hosts;
   for (const auto& [chain, lag] : behind_) hosts.insert(chain.host);
-  return hosts;
+  return {hosts.begin(), hosts.end()};
 }
 
 // No peer takes more of a chain that differs from its copy, so its host begins another.
@@ -268,11 +260,11 @@ void AuditCollector::gather_witnesses(std::function<void(std::vector<audit::Witn
   };
   const auto round = std::make_shared<Round>(Round{asked.size(), std::move(then)});
   for (const auto peer : asked)
-    peers_.relay.ask(peer, {{"do", "audit-heads"}}, kWitnessTimeout,
+    peers_.relay.ask(peer, api::request_of<api::ListAuditHeads>({}), kWitnessTimeout,
                      [round, name = peers_.names.at(peer)](const boost::json::value& reply) {
-                       if (const auto& heads = json_lookup::value_at(reply, "/result");
-                           heads.is_array())
-                         round->witnesses.push_back({name, audit::heads_from(heads)});
+                       if (const auto* heads = api::result_in(reply);
+                           heads != nullptr && heads->is_array())
+                         round->witnesses.push_back({name, audit::heads_from(*heads)});
                        if (--round->awaited > 0) return;
                        std::ranges::sort(round->witnesses, {}, &audit::Witness::host);
                        round->then(std::move(round->witnesses));

@@ -11,7 +11,6 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <boost/json/object.hpp>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -26,6 +25,7 @@
 #include "libha/features/audit/audit_recorder.hpp"
 #include "libha/features/audit/trail/copies.hpp"
 #include "libha/features/audit/trail/verify.hpp"
+#include "libha/features/request_parts.hpp"
 #include "libha/wire/key.hpp"
 
 namespace wardom::daemon {
@@ -49,8 +49,8 @@ class AuditPublisher {
 
   // Offers what the own chain has gained, if anything.
   void announce();
-  void serve_heads(const boost::json::object& request, const control::Answer& answer);
-  void serve_fetch(const boost::json::object& request, const control::Answer& answer);
+  void serve_heads(const Call<api::ListAuditHeads>& call);
+  void serve_fetch(const Call<api::FetchAudit>& call);
 
  private:
   void send(const std::optional<audit::Batch>& batch);
@@ -70,14 +70,14 @@ class AuditCollector {
                  std::chrono::days keep)
       : recorder_(recorder), peers_(peers), keep_(keep), pause_(io) {}
 
-  void take_offer(const boost::json::object& request, const control::Answer& answer);
+  void take_offer(const Call<api::OfferAudit>& call);
   void every_second();
   // The heads of up to kMaxWitnesses peers; those that do not answer are left out.
   void gather_witnesses(std::function<void(std::vector<audit::Witness>)> then);
   // Why copies cannot be stored; empty: they can.
   std::string trouble() const;
   // The hosts of which a peer is known to hold entries that this one lacks.
-  std::set<std::string> behind() const;
+  std::vector<std::string> behind() const;
 
  private:
   using Clock = std::chrono::steady_clock;

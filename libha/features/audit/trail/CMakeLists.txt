@@ -6,5 +6,5 @@ pkg_check_modules(AUDIT_SYSTEMD REQUIRED IMPORTED_TARGET libsystemd)
 wardom_layer(audit
   SOURCES chain.cpp copies.cpp entry.cpp expiry.cpp folder.cpp journal.cpp line.cpp messages.cpp
           own_chain.cpp query.cpp room.cpp segment_reader.cpp throttle.cpp verify.cpp
-  DEPENDS core input json proc text wire
+  DEPENDS api core input json proc text wire
   LIBRARIES PkgConfig::AUDIT_SODIUM PkgConfig::AUDIT_SYSTEMD)

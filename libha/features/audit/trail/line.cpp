@@ -8,8 +8,6 @@
 #include <boost/json/serialize.hpp>
 #include <utility>
 
-#include "libha/base/json/lookup.hpp"
-
 namespace wardom::audit {
 namespace {
 
@@ -61,6 +59,11 @@ boost::json::value parse_line(std::string_view text) {
 
 }  // namespace
 
+BOOST_DESCRIBE_STRUCT(Line, (), (entry, prev))
+static void json_keys(mapping::Keys<Line>& keys) {
+  keys.may_lack().tolerate_wrong_values().flatten(&Line::entry);
+}
+
 std::optional<ChainName> ChainName::parse(std::string_view text) {
   const auto dot = text.rfind('.');
   if (dot == std::string_view::npos || dot == 0 || dot > kMaxHostBytes) return std::nullopt;
@@ -91,21 +94,20 @@ std::string keyed_hash(const ChainKey& key, std::string_view text) {
 }
 
 Line seal_line(const ChainKey& key, const Entry& entry, const std::string& prev) {
-  auto object = to_json(entry);
-  object["prev"] = prev;
-  auto text = sealed(key, object);
-  auto hash = seal_of(text);
-  return {entry, prev, std::move(hash), std::move(text), true};
+  Line line{.entry = entry, .prev = prev, .authentic = true};
+  line.text = sealed(key, mapping::write_object(line));
+  line.hash = seal_of(line.text);
+  return line;
 }
 
 std::optional<Line> read_line(const ChainKey& key, const ChainName& name, std::string_view text) {
-  const auto value = parse_line(text);
-  auto entry = entry_from(value);
-  if (!entry) return std::nullopt;
-  const bool authentic =
-      is_sealed(key, text) && entry->host == name.host && entry->chain == name.id;
-  return Line{std::move(*entry), json_lookup::text_at(value, "/prev"),
-              authentic ? seal_of(text) : std::string(), std::string(text), authentic};
+  auto line = mapping::if_read(mapping::read(parse_line(text), Line{.entry = {.user = ""}}));
+  if (!line) return std::nullopt;
+  line->text = text;
+  line->authentic =
+      is_sealed(key, text) && line->entry.host == name.host && line->entry.chain == name.id;
+  if (line->authentic) line->hash = seal_of(text);
+  return line;
 }
 
 bool Head::has_expired(Range range) const {
@@ -115,43 +117,33 @@ bool Head::has_expired(Range range) const {
              [&](const Range& one) { return one.first <= range.first && range.last <= one.last; });
 }
 
-boost::json::object to_json(const Head& head) {
-  boost::json::object object{{"chain", head.name.text()},
-                             {"first", static_cast<std::int64_t>(head.first_seq)},
-                             {"seq", static_cast<std::int64_t>(head.seq)},
-                             {"last", head.hash},
-                             {"ms", head.unix_ms}};
-  boost::json::array skipped;
-  for (const auto& [first, last] : head.skipped)
-    skipped.push_back(
-        boost::json::array{static_cast<std::int64_t>(first), static_cast<std::int64_t>(last)});
-  if (!skipped.empty()) object["skipped"] = std::move(skipped);
-  return object;
+api::AuditHead as_sent(const Head& head) {
+  api::AuditHead sent{head.name.text(), head.first_seq, head.seq, head.hash, head.unix_ms};
+  for (const auto& [first, last] : head.skipped) sent.skipped.push_back({first, last});
+  return sent;
 }
 
-std::optional<Head> head_from(const boost::json::value& value) {
-  auto name = ChainName::parse(json_lookup::text_at(value, "/chain"));
-  const auto first = number_at(value, "/first").value_or(0);
-  const auto seq = number_at(value, "/seq");
-  const auto time = number_at(value, "/ms");
-  auto hash = json_lookup::text_at(value, "/last");
-  if (!name || first == 0 || !seq || *seq + 1 < first || !time) return std::nullopt;
-  if (!hash.empty() && !is_hex(hash, kHashDigits)) return std::nullopt;
-  Head head{std::move(*name), first, *seq, std::move(hash), static_cast<std::int64_t>(*time)};
-  for (const auto& one : json_lookup::list_at(value, "/skipped")) {
-    const Range range{number_at(one, "/0").value_or(0), number_at(one, "/1").value_or(0)};
-    if (range.first == 0 || range.last < range.first || head.skipped.size() >= kMaxSkippedRanges)
-      return std::nullopt;
-    head.skipped.push_back(range);
+std::optional<Head> head_from(const api::AuditHead& sent) {
+  auto name = ChainName::parse(sent.chain);
+  if (!name || sent.seq + 1 < sent.first || sent.skipped.size() > kMaxSkippedRanges)
+    return std::nullopt;
+  if (!sent.last.empty() && !is_hex(sent.last, kHashDigits)) return std::nullopt;
+  Head head{std::move(*name), sent.first, sent.seq, sent.last, sent.ms};
+  for (const auto& range : sent.skipped) {
+    if (range.size() < 2 || range[1] < range[0]) return std::nullopt;
+    head.skipped.push_back({range[0], range[1]});
   }
   return head;
 }
 
-std::string seal_head(const ChainKey& key, const Head& head) { return sealed(key, to_json(head)); }
+std::string seal_head(const ChainKey& key, const Head& head) {
+  return sealed(key, mapping::write_object(as_sent(head)));
+}
 
 std::optional<Head> read_head(const ChainKey& key, std::string_view text) {
   if (!is_sealed(key, text)) return std::nullopt;
-  return head_from(parse_line(text));
+  const auto sent = mapping::read<api::AuditHead>(parse_line(text));
+  return sent ? head_from(sent.value()) : std::nullopt;
 }
 
 }  // namespace wardom::audit

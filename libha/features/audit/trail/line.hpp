@@ -2,8 +2,6 @@
 // whose last member, "hash", is the keyed BLAKE2b-256 of all bytes before that member. Pure.
 #pragma once
 
-#include <boost/json/object.hpp>
-#include <boost/json/value.hpp>
 #include <compare>
 #include <cstddef>
 #include <cstdint>
@@ -17,8 +15,6 @@
 #include "libha/wire/key.hpp"
 
 namespace wardom::audit {
-
-inline constexpr std::size_t kMaxLineBytes = 8192;
 
 // Each chain has its own, so that it outlives every change of the cluster's key.
 using ChainKey = wire::Secret;
@@ -76,8 +72,8 @@ Line seal_line(const ChainKey& key, const Entry& entry, const std::string& prev)
 // nullopt: it is no entry at all.
 std::optional<Line> read_line(const ChainKey& key, const ChainName& name, std::string_view text);
 
-boost::json::object to_json(const Head& head);
-std::optional<Head> head_from(const boost::json::value& value);
+api::AuditHead as_sent(const Head& head);
+std::optional<Head> head_from(const api::AuditHead& sent);
 std::string seal_head(const ChainKey& key, const Head& head);
 // nullopt: it is not authentic.
 std::optional<Head> read_head(const ChainKey& key, std::string_view text);

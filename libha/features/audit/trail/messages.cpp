@@ -5,48 +5,41 @@
 #include <functional>
 #include <utility>
 
-#include "libha/base/json/lookup.hpp"
-
 namespace wardom::audit {
 
-boost::json::object to_json(const Batch& batch) {
-  return {{"head", to_json(batch.head)},
-          {"key", hex_of(batch.key)},
-          {"lines", boost::json::array(batch.lines.begin(), batch.lines.end())}};
+api::AuditBatch as_sent(const Batch& batch) {
+  return {as_sent(batch.head), hex_of(batch.key), batch.lines};
 }
 
-std::optional<Batch> batch_from(const boost::json::value& value) {
-  auto head = head_from(json_lookup::value_at(value, "/head"));
-  const auto& lines = json_lookup::list_at(value, "/lines");
-  if (!head || lines.size() > kMaxBatchLines) return std::nullopt;
-  Batch batch{std::move(*head)};
-  if (!read_hex(json_lookup::text_at(value, "/key"), batch.key)) return std::nullopt;
-  for (const auto& line : lines) {
-    if (!line.is_string() || line.get_string().size() > kMaxLineBytes) return std::nullopt;
-    batch.lines.emplace_back(line.get_string());
-  }
+std::optional<Batch> batch_from(const api::AuditBatch& sent) {
+  auto head = head_from(sent.head);
+  if (!head || sent.lines.size() > kMaxBatchLines) return std::nullopt;
+  Batch batch{.head = std::move(*head), .lines = sent.lines};
+  if (!read_hex(sent.key, batch.key)) return std::nullopt;
   return batch;
 }
 
-boost::json::array heads_json(std::vector<Head> heads) {
+std::vector<api::AuditHead> newest_heads(std::vector<Head> heads) {
   constexpr std::size_t kMaxHeadsBytes = std::size_t{54} * 1024;
   std::ranges::stable_sort(heads, std::greater{}, &Head::unix_ms);
-  boost::json::array list;
+  std::vector<api::AuditHead> list;
   std::size_t bytes = 0;
   for (const auto& head : heads) {
-    auto object = to_json(head);
-    bytes += boost::json::serialize(object).size() + 1;
+    auto sent = as_sent(head);
+    bytes += boost::json::serialize(mapping::write(sent)).size() + 1;
     if (bytes > kMaxHeadsBytes) break;
-    list.push_back(std::move(object));
+    list.push_back(std::move(sent));
   }
   return list;
 }
 
 std::vector<Head> heads_from(const boost::json::value& value) {
   std::vector<Head> heads;
-  for (const auto& one : json_lookup::list_at(value, ""))
-    if (auto head = head_from(one); head && heads.size() < kMaxChains)
-      heads.push_back(std::move(*head));
+  if (!value.is_array()) return heads;
+  for (const auto& one : value.get_array())
+    if (const auto sent = mapping::read<api::AuditHead>(one))
+      if (auto head = head_from(sent.value()); head && heads.size() < kMaxChains)
+        heads.push_back(std::move(*head));
   return heads;
 }
 

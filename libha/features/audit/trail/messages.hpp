@@ -1,8 +1,6 @@
 // What hosts send each other of their chains, as JSON over the relay. Pure.
 #pragma once
 
-#include <boost/json/array.hpp>
-#include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 #include <cstddef>
 #include <optional>
@@ -18,8 +16,6 @@ namespace wardom::audit {
 inline constexpr std::size_t kOfferBytes = std::size_t{12} * 1024;
 inline constexpr std::size_t kFetchBytes = std::size_t{24} * 1024;
 inline constexpr std::size_t kMaxBatchLines = 256;
-// A host holds no more chains than this.
-inline constexpr std::size_t kMaxChains = 512;
 
 // Lines of one chain, in order.
 struct Batch {
@@ -29,11 +25,11 @@ struct Batch {
   friend bool operator==(const Batch&, const Batch&) = default;
 };
 
-boost::json::object to_json(const Batch& batch);
-std::optional<Batch> batch_from(const boost::json::value& value);
+api::AuditBatch as_sent(const Batch& batch);
+std::optional<Batch> batch_from(const api::AuditBatch& sent);
 
 // Of the newest chains, as many as a relayed reply holds.
-boost::json::array heads_json(std::vector<Head> heads);
+std::vector<api::AuditHead> newest_heads(std::vector<Head> heads);
 // Leaves out what is no head.
 std::vector<Head> heads_from(const boost::json::value& value);
 // The same on two hosts whose chains end alike.

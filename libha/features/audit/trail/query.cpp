@@ -1,8 +1,6 @@
 #include "libha/features/audit/trail/query.hpp"
 
 #include <algorithm>
-#include <boost/json/array.hpp>
-#include <initializer_list>
 #include <set>
 #include <sstream>
 #include <string_view>
@@ -11,14 +9,11 @@
 
 #include "libha/base/input/text.hpp"
 #include "libha/features/audit/trail/chain.hpp"
-#include "libha/features/audit/trail/messages.hpp"
 #include "libha/features/audit/trail/segment_reader.hpp"
 
 namespace wardom::audit {
 namespace {
 
-constexpr std::size_t kMaxFilterBytes = 256;
-constexpr std::size_t kMaxCursorBytes = 64 * kMaxChains;
 // Opening a segment counts as so many lines.
 constexpr std::size_t kLinesPerOpening = 8;
 
@@ -100,7 +95,7 @@ bool matches(const Query& query, const Entry& entry) {
   };
   return (query.user.empty() || entry.user == query.user) &&
          (query.subject.empty() || entry.subject == query.subject) &&
-         (!query.kind || entry.kind == *query.kind) &&
+         (query.kind.empty() || to_text(entry.kind) == query.kind) &&
          (query.text.empty() || has_text(entry.user) || has_text(entry.action) ||
           has_text(entry.subject) || has_text(entry.detail) || has_text(to_text(entry.result)) ||
           has_text(entry.error));
@@ -118,96 +113,45 @@ ChainScan* with_newest(std::vector<ChainScan>& scans, std::size_t& budget) {
   return newest;
 }
 
-// The arguments of a request. A missing one, null or "" leaves its default.
-class Arguments {
- public:
-  explicit Arguments(const boost::json::object& request) : request_(request) {}
-
-  std::string text(const char* key, std::size_t most = kMaxFilterBytes) {
-    const auto* value = given(key);
-    if (value == nullptr) return {};
-    if (value->is_string() && value->get_string().size() <= most)
-      return std::string(value->get_string());
-    reject(key, "text of at most " + std::to_string(most) + " bytes");
-    return {};
-  }
-
-  std::int64_t number(const char* key, std::int64_t least, std::int64_t most,
-                      std::int64_t otherwise) {
-    const auto* value = given(key);
-    if (value == nullptr) return otherwise;
-    if (value->is_int64() && value->get_int64() >= least && value->get_int64() <= most)
-      return value->get_int64();
-    reject(key, "a whole number from " + std::to_string(least) + " to " + std::to_string(most));
-    return otherwise;
-  }
-
-  void reject(const char* key, const std::string& wanted) {
-    error_ = std::string("audit: `") + key + "` must be " + wanted;
-  }
-  const std::string& error() const { return error_; }
-
- private:
-  const boost::json::value* given(const char* key) const {
-    const auto* value = request_.if_contains(key);
-    return value == nullptr || value->is_null() || *value == "" ? nullptr : value;
-  }
-
-  const boost::json::object& request_;
-  std::string error_;
-};
-
 }  // namespace
 
-Result<Query> query_from(const boost::json::object& request) {
-  Arguments arguments(request);
-  Query query{
-      .since = arguments.number("since", 0, kMaxNumber, 0),
-      .until = arguments.number("until", 0, kMaxNumber, kMaxNumber),
-      .host = arguments.text("host"),
-      .user = arguments.text("user"),
-      .subject = arguments.text("subject"),
-      .text = input::lower_case(arguments.text("text")),
-      .limit = static_cast<std::size_t>(arguments.number("limit", 1, kMaxLimit, kDefaultLimit))};
-  const auto kind = arguments.text("kind");
-  query.kind = kind_named(kind);
-  if (!kind.empty() && !query.kind)
-    arguments.reject("kind", "change, refusal, wardom, direct or trail");
-  std::istringstream cursor(arguments.text("cursor", kMaxCursorBytes));
+Result<Query> query_from(const api::AuditRequest& request) {
+  if (!request.kind.empty() &&
+      std::ranges::count(mapping::enumerators<Kind>().words, request.kind) == 0)
+    return failure("audit: `kind` must be change, refusal, wardom, direct or trail");
+  Query query{request};
+  query.text = input::lower_case(request.text);
+  std::istringstream cursor(request.cursor);
   for (std::string id; cursor >> id;)
-    if (auto& place = query.cursor[id]; !(cursor >> place.segment >> place.offset))
-      arguments.reject("cursor", "the `next` of an earlier page");
-  if (!arguments.error().empty()) return failure(arguments.error());
+    if (auto& place = query.places[id]; !(cursor >> place.segment >> place.offset))
+      return failure("audit: `cursor` must be the `next` of an earlier page");
   return query;
 }
 
-boost::json::object read_page(const Folder& folder, const Query& query) {
+api::AuditPage read_page(const Folder& folder, const Query& query) {
   std::set<std::string> hosts;
   std::vector<ChainScan> scans;
   for (const auto& name : folder.chains()) {
     hosts.insert(name.host);
     if (!query.host.empty() && name.host != query.host) continue;
-    if (query.cursor.empty())
+    if (query.places.empty())
       scans.emplace_back(folder, name, query, std::nullopt);
-    else if (const auto place = query.cursor.find(name.id); place != query.cursor.end())
+    else if (const auto place = query.places.find(name.id); place != query.places.end())
       scans.emplace_back(folder, name, query, place->second);
   }
-  boost::json::array entries;
+  api::AuditPage page;
+  page.hosts.assign(hosts.begin(), hosts.end());
   auto budget = kMaxLinesPerPage;
-  for (auto* scan = with_newest(scans, budget); scan != nullptr && entries.size() < query.limit;
-       scan = with_newest(scans, budget)) {
-    if (const auto& line = *scan->line(); matches(query, line.entry)) {
-      auto shown = to_json(cleaned(line.entry));
-      shown["authentic"] = line.authentic;
-      entries.push_back(std::move(shown));
-    }
+  for (auto* scan = with_newest(scans, budget);
+       scan != nullptr && page.entries.size() < query.limit; scan = with_newest(scans, budget)) {
+    if (const auto& line = *scan->line(); matches(query, line.entry))
+      page.entries.push_back({cleaned(line.entry), line.authentic});
     scan->pop();
   }
   std::string next;
   for (const auto& scan : scans) next += scan.cursor();
-  return {{"entries", std::move(entries)},
-          {"next", next.empty() ? boost::json::value() : boost::json::value(next)},
-          {"hosts", boost::json::array(hosts.begin(), hosts.end())}};
+  if (!next.empty()) page.next = next;
+  return page;
 }
 
 }  // namespace wardom::audit

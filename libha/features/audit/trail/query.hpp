@@ -2,11 +2,9 @@
 // read backwards from where the last page ended, so a page costs the same however long they are.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <string>
 
 #include "libha/core/base/result.hpp"
@@ -15,8 +13,6 @@
 
 namespace wardom::audit {
 
-inline constexpr std::size_t kDefaultLimit = 100;
-inline constexpr std::size_t kMaxLimit = 1000;
 // A page ends after so many lines were read, however few of them match.
 inline constexpr std::size_t kMaxLinesPerPage = 20000;
 
@@ -26,22 +22,14 @@ struct Place {
   std::uint64_t offset{0};
 };
 
-struct Query {
-  std::int64_t since{0};
-  std::int64_t until{kMaxNumber};
-  std::string host{};  // these match anything while empty
-  std::string user{};
-  std::string subject{};
-  std::string text{};  // in lower case
-  std::optional<Kind> kind{};
-  std::size_t limit{kDefaultLimit};
+// Its `text` is in lower case.
+struct Query : api::AuditRequest {
   // By chain id; a chain that is not named has been read. Empty: the first page.
-  std::map<std::string, Place> cursor{};
+  std::map<std::string, Place> places{};
 };
 
-// From the request "audit". Error: which argument is wrong, and what it takes.
-Result<Query> query_from(const boost::json::object& request);
-// That request's result.
-boost::json::object read_page(const Folder& folder, const Query& query);
+// Error: which argument is wrong, and what it takes.
+Result<Query> query_from(const api::AuditRequest& request);
+api::AuditPage read_page(const Folder& folder, const Query& query);
 
 }  // namespace wardom::audit

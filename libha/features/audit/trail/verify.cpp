@@ -1,7 +1,6 @@
 #include "libha/features/audit/trail/verify.hpp"
 
 #include <algorithm>
-#include <boost/json/array.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
@@ -27,13 +26,7 @@ struct Spot {
   std::uint64_t line{0};  // 0: the file or folder as a whole
 };
 
-struct Finding {
-  bool tampering{true};
-  const char* what{""};
-  std::string host{};
-  Spot spot{};
-  std::string text{};
-};
+using Finding = api::AuditFinding;
 
 std::string entries_text(std::uint64_t first, std::uint64_t last) {
   if (first == last) return "entry " + std::to_string(first);
@@ -74,10 +67,14 @@ class ChainCheck {
   const std::vector<Finding>& findings() const { return findings_; }
   std::uint64_t entries() const { return entries_; }
 
-  boost::json::object summary() const {
-    return {{"host", chain_.name().host}, {"chain", chain_.name().id}, {"copy", !own_},
-            {"first_seq", first_},        {"last_seq", expected_ - 1}, {"entries", entries_},
-            {"intact", reports_ == 0}};
+  api::CheckedChain summary() const {
+    return {.host = chain_.name().host,
+            .chain = chain_.name().id,
+            .copy = !own_,
+            .first_seq = first_,
+            .last_seq = expected_ - 1,
+            .entries = entries_,
+            .intact = reports_ == 0};
   }
 
  private:
@@ -95,12 +92,12 @@ class ChainCheck {
 
   void report(const char* what, const Spot& spot, std::string text) {
     if (++reports_ <= kMaxFindings)
-      findings_.push_back({true, what, chain_.name().host, spot, std::move(text)});
+      findings_.push_back({true, what, chain_.name().host, spot.file, std::move(text), spot.line});
   }
 
   void note(const char* what, const Spot& spot, std::string text) {
     if (++notes_ <= kMaxFindings)
-      findings_.push_back({false, what, chain_.name().host, spot, std::move(text)});
+      findings_.push_back({false, what, chain_.name().host, spot.file, std::move(text), spot.line});
   }
 
   void read(const Segment& segment, bool is_last) {
@@ -230,26 +227,16 @@ void check_successions(const Folder& folder, const std::map<ChainName, Head>& kn
                                "or restored from a backup"
                              : ": the host was reinstalled");
     findings.push_back(
-        {again, again ? "new-chain" : "reinstalled", name.host, {folder.path_of(name)}, text});
+        {again, again ? "new-chain" : "reinstalled", name.host, folder.path_of(name), text});
   }
-}
-
-boost::json::object finding_json(const Finding& finding) {
-  using boost::json::value;
-  return {{"tampering", finding.tampering},
-          {"what", finding.what},
-          {"host", finding.host},
-          {"file", finding.spot.file},
-          {"line", finding.spot.line == 0 ? value() : value(finding.spot.line)},
-          {"text", finding.text}};
 }
 
 }  // namespace
 
-boost::json::object verify(const Folder& folder, const std::vector<Witness>& witnesses) {
+api::AuditVerdict verify(const Folder& folder, const std::vector<Witness>& witnesses) {
   std::vector<Finding> findings;
   std::map<ChainName, Head> known;
-  boost::json::array chains;
+  std::vector<api::CheckedChain> chains;
   std::uint64_t entries = 0;
   const auto exists = [](const std::filesystem::path& path) {
     std::error_code error;
@@ -259,10 +246,7 @@ boost::json::object verify(const Folder& folder, const std::vector<Witness>& wit
     const auto chain = Chain::open(folder, name);
     if (!chain) {
       if (exists(folder.path_of(name)))
-        findings.push_back({true,
-                            "key",
-                            name.host,
-                            {folder.keys() / name.text()},
+        findings.push_back({true, "key", name.host, folder.keys() / name.text(),
                             "the chain's key is missing or was changed"});
       continue;
     }
@@ -275,24 +259,16 @@ boost::json::object verify(const Folder& folder, const std::vector<Witness>& wit
   }
   for (const auto& name : folder.chains_with_keys())
     if (!exists(folder.staged(name)) && !exists(folder.path_of(name)) && folder.key(name))
-      findings.push_back({true,
-                          "removed-file",
-                          name.host,
-                          {folder.path_of(name)},
+      findings.push_back({true, "removed-file", name.host, folder.path_of(name),
                           "the chain's folder was removed"});
-  boost::json::array asked;
+  std::vector<std::string> asked;
   for (const auto& witness : witnesses) {
     asked.emplace_back(witness.host);
     for (const auto& head : witness.heads) known.try_emplace(head.name, head);
   }
   check_successions(folder, known, findings);
-  boost::json::array list;
-  for (const auto& finding : findings) list.push_back(finding_json(finding));
-  return {{"intact", std::ranges::none_of(findings, &Finding::tampering)},
-          {"entries", entries},
-          {"chains", std::move(chains)},
-          {"findings", std::move(list)},
-          {"witnesses", std::move(asked)}};
+  const bool intact = std::ranges::none_of(findings, &Finding::tampering);
+  return {intact, entries, std::move(chains), std::move(findings), std::move(asked)};
 }
 
 }  // namespace wardom::audit

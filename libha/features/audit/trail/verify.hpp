@@ -1,7 +1,6 @@
 // Checks every chain in a folder: by its hashes, by its head record, and by what other hosts hold.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <string>
 #include <vector>
 
@@ -16,7 +15,6 @@ struct Witness {
   std::vector<Head> heads;
 };
 
-// The result of the request "audit-verify" (docs/reference/audit.md).
-boost::json::object verify(const Folder& folder, const std::vector<Witness>& witnesses);
+api::AuditVerdict verify(const Folder& folder, const std::vector<Witness>& witnesses);
 
 }  // namespace wardom::audit

@@ -70,7 +70,8 @@ struct TestTrail {
     while (true) {
       const auto before = last_seq_of(folder, name);
       const auto sent = batch_after(source.folder, name, before, kFetchBytes, kTestClusterKey);
-      const auto batch = batch_from(boost::json::parse(serialize(to_json(sent.value()))));
+      const auto text = serialize(mapping::write(as_sent(sent.value())));
+      const auto batch = batch_from(mapping::parse<api::AuditBatch>(text).value());
       const auto standing = accept(folder, batch.value(), {&kTestClusterKey, 1}, over_gaps).value();
       if (standing != Standing::behind || last_seq_of(folder, name) == before) return standing;
     }
@@ -81,7 +82,7 @@ struct TestTrail {
 
   // "changed 000000000001.jsonl:3"; a harmless one has "(", ")" around it.
   Texts findings(const std::vector<Witness>& witnesses = {}) const {
-    const boost::json::value result = verify(folder, witnesses);
+    const boost::json::value result = mapping::write(verify(folder, witnesses));
     Texts texts;
     bool tampered = false;
     for (const auto& one : result.at("findings").as_array()) {

@@ -15,10 +15,17 @@ struct Listed {
   std::size_t pages{0};
 };
 
+Result<Query> query_in(const boost::json::object& line) {
+  const auto request = mapping::read<api::AuditRequest>(line);
+  if (!request) return request.error();
+  return query_from(request.value());
+}
+
 Listed list_all(const TestTrail& trail, boost::json::object request) {
   Listed listed;
   do {
-    const boost::json::value page = read_page(trail.folder, query_from(request).value());
+    const boost::json::value page =
+        mapping::write(read_page(trail.folder, query_in(request).value()));
     for (const auto& entry : page.at("entries").as_array())
       listed.entries.push_back(json_lookup::text_at(entry, "/host") + " " +
                                json_lookup::text_at(entry, "/subject"));
@@ -81,7 +88,7 @@ TEST_CASE("a_page_reads_a_bounded_part_of_a_long_trail") {
   CHECK(oldest.entries == Texts{"n1 g1"});
   CHECK(oldest.pages == 3);
   // The first page does not get as far as that file.
-  CHECK(read_page(n1.folder, {}).at("entries").as_array().size() == kDefaultLimit);
+  CHECK(read_page(n1.folder, {}).entries.size() == kDefaultLimit);
 }
 
 TEST_CASE("a_changed_entry_is_marked") {
@@ -90,7 +97,7 @@ TEST_CASE("a_changed_entry_is_marked") {
   auto lines = file_lines(n1.file());
   lines[2].replace(lines[2].find("\"g2\""), 4, R"("\u001b")");
   put_lines(n1.file(), lines);
-  const auto entries = read_page(n1.folder, {}).at("entries").as_array();
+  const auto entries = mapping::write(read_page(n1.folder, {}).entries);
   CHECK(entries.at(0).at("authentic") == false);
   CHECK(entries.at(0).at("subject") == "?");
   CHECK(entries.at(1).at("authentic") == true);
@@ -98,12 +105,12 @@ TEST_CASE("a_changed_entry_is_marked") {
 
 TEST_CASE("a_wrong_argument_is_named") {
   const auto error = [](const boost::json::object& request) {
-    return query_from(request).error().message;
+    return query_in(request).error().message;
   };
-  CHECK(error({{"limit", 1001}}) == "audit: `limit` must be a whole number from 1 to 1000");
-  CHECK(error({{"since", "today"}}).starts_with("audit: `since`"));
+  CHECK(error({{"limit", 1001}}) == "\"limit\" must be a whole number from 1 to 1000");
+  CHECK(error({{"since", "today"}}).starts_with("\"since\""));
   CHECK(error({{"kind", "any"}}).starts_with("audit: `kind`"));
-  CHECK(error({{"text", std::string(257, 'x')}}).starts_with("audit: `text`"));
+  CHECK(error({{"text", std::string(257, 'x')}}).starts_with("\"text\""));
   CHECK(error({{"cursor", "a b"}}).starts_with("audit: `cursor`"));
 }
 
