@@ -30,40 +30,42 @@ struct BalanceOptions {
   bool now{false};
   bool as_json{false};
 
-  [[nodiscard]] json::object request_to(const char* command) const {
-    json::object request{{"do", command}};
-    if (!goal.empty()) request["goal"] = goal;
-    if (eagerness != 0) request["eagerness"] = eagerness;
+  [[nodiscard]] api::BalancePlanRequest plan() const {
+    api::BalancePlanRequest request;
+    if (!goal.empty())
+      request.goal = mapping::read<core::BalanceGoal>(mapping::write(goal)).value();
+    if (eagerness != 0) request.eagerness = eagerness;
     return request;
   }
 };
 
 // wardomd carries the plan out, and this follows its moves.
 int apply_plan(const std::string& socket, const BalanceOptions& options) {
-  auto request = options.request_to("balance-apply");
-  request.insert({{"moves", "all"}, {"now", options.now}, {"by", who()}});
   count_interrupts();
-  const auto begun = ask(socket, request, kBalanceAnswerTimeout);
+  const auto begun = call<api::ApplyBalance>(
+      socket, {options.plan(), api::AllMoves::all, options.now}, kBalanceAnswerTimeout, who());
   if (begun.heard == control::Heard::silence)
     return fail(begun.exit_code, begun.error + "; " + kPlanMayGoOn);
-  if (begun.exit_code != kDone) return fail(begun.exit_code, begun.error);
+  if (!begun.reply) return fail(begun.exit_code, begun.error);
   std::vector<ChosenGuest> guests;
   std::map<std::string, std::string> ids;  // of the migrations, by guest
-  for (const auto& move : field_list(begun.result, "moves")) {
-    guests.push_back({field_text(move, "guest"), field_text(move, "uuid")});
-    ids[guests.back().id] = field_text(move, "id");
+  for (const auto& move : begun.reply->moves) {
+    guests.push_back({printable(move.guest), printable(move.route.uuid)});
+    ids[guests.back().id] = printable(move.id);
   }
-  if (!options.as_json)
-    std::cout << print_balance_moves(begun.result.at("plan"), Paint(stdout_takes_colours()))
+  if (!options.as_json && begun.reply->plan)
+    std::cout << print_balance_moves(*begun.reply->plan, Paint(stdout_takes_colours()))
               << (guests.empty() ? "" : "\n") << std::flush;
   GuestAction action{{}, [](const std::string& guest, const json::value& result, const Paint&) {
-                       return print_migrated(guest, "", result);
+                       const auto reply = api::reply_in<api::WaitForMove>(result);
+                       if (!reply) return reply.error().message + "\n";
+                       return print_migrated(guest, "", reply.value());
                      }};
   bool silent = false;
   action.send = [&](const json::object& about) {
     control::Answer answer;
     answer.error = std::string("not followed: ") + kPlanMayGoOn;
-    const auto guest = field_text(about, "guest");
+    const auto guest = mapping::read<api::AboutGuest>(about).value().guest;
     if (!silent) answer = follow_move(socket, guest, ids.at(guest));
     silent = silent || answer.heard == control::Heard::silence;
     if (answer.exit_code == kRefused) answer.error = "not migrated: " + answer.error;
@@ -73,9 +75,8 @@ int apply_plan(const std::string& socket, const BalanceOptions& options) {
 }
 
 void add_planning_options(CLI::App& command, BalanceOptions& options) {
-  add_json_flag(command, options.as_json);
   command.add_option("--goal", options.goal, "Default: balance.goal of wardom.toml")
-      ->check(CLI::IsMember({"spread", "pack"}));
+      ->check(CLI::IsMember(mapping::enumerators<core::BalanceGoal>().words));
   command
       .add_option("--eagerness", options.eagerness,
                   "Higher migrates for less gain; default: balance.eagerness of wardom.toml")
@@ -90,27 +91,28 @@ void add_balance_commands(CLI::App& app, const std::string& socket, int& exit_co
   balance->require_subcommand(1);
 
   auto* plan = balance->add_subcommand("plan", "Which guests would migrate now, and why");
+  add_json_flag<api::BalancePlan>(*plan, options->as_json);
   add_planning_options(*plan, *options);
   plan->callback([options, &socket, &exit_code] {
-    exit_code = show(
-        socket, options->as_json, options->request_to("balance-plan"),
-        [](const json::value& result, const Paint& paint) {
-          return print_balance_plan(result, paint, locale_is_utf8());
-        },
-        kBalanceAnswerTimeout);
+    exit_code = show(call<api::PlanBalance>(socket, options->plan(), kBalanceAnswerTimeout),
+                     options->as_json, [](const api::BalancePlan& result, const Paint& paint) {
+                       return print_balance_plan(result, paint, locale_is_utf8());
+                     });
   });
 
   auto* apply = balance->add_subcommand("apply", "Make a plan, and migrate its guests");
+  add_json_flag<std::vector<BatchEntry<api::MigrationOutcome, api::UnrecordedMigration>>>(
+      *apply, options->as_json);
   add_planning_options(*apply, *options);
   apply->add_flag("--now", options->now, "Also outside the time windows of wardom.toml");
   apply->callback([options, &socket, &exit_code] { exit_code = apply_plan(socket, *options); });
 
   auto* status = balance->add_subcommand(
       "status", "Show the mode, what blocks balancing, and recent migrations");
-  add_json_flag(*status, options->as_json);
+  add_json_flag<api::BalanceStatus>(*status, options->as_json);
   status->callback([options, &socket, &exit_code] {
-    exit_code = show(socket, options->as_json, {{"do", "balance-status"}}, print_balance_status,
-                     kBalanceAnswerTimeout);
+    exit_code = show(call<api::GetBalanceStatus>(socket, {}, kBalanceAnswerTimeout),
+                     options->as_json, print_balance_status);
   });
 }
 

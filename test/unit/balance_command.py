@@ -31,7 +31,10 @@ PLAN = {"mode": "advise", "goal": "spread", "eagerness": 3, "in_force": False, "
         "moves": [move("g1", "n2"), move("g2", "n3"), move("g3", "n2")],
         "conflicts": [{"guests": ["db1", "db2"], "what": "db1, db2: they are to be apart"}],
         "hosts": [host("n1", 210, 120), host("n2", 4, 60),
-                  {"name": "n4", "known": False, "why": "no fresh figures", "before": None}]}
+                  {"name": "n4", "known": False, "why": "no fresh figures", "before": None,
+                   "after": None}]}
+APPLIED = {"by": "root on n1", "since_ms": 1, "finished": False, "plan": PLAN}
+MIGRATED = {"uuid": "1" * 32, "state": "done", "done": True, "why": None, "asked_at_ms": 1}
 
 
 def ok(result):
@@ -51,10 +54,10 @@ def converse(words, errors=None, locale="C", interrupts=False):
         if request["do"] == "balance-plan":
             return ok(PLAN)
         if request["do"] == "balance-apply":
-            return errors.get("balance-apply", ok({"moves": list(moves.values()), "plan": PLAN}))
+            return errors.get("balance-apply", ok(APPLIED | {"moves": list(moves.values())}))
         if request["do"] != "balance-wait":
             return ok({})
-        return errors.get(request["id"], ok({"done": True, "to": moves[request["id"]]["to"]}))
+        return errors.get(request["id"], ok(moves[request["id"]] | MIGRATED))
 
     class Daemon(socketserver.StreamRequestHandler):
         def handle(self):

@@ -4,16 +4,18 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 #include <chrono>
 #include <cstddef>
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "libha/api/balance.hpp"
 #include "libha/features/request_parts.hpp"
 
 namespace wardom::daemon {
@@ -28,41 +30,40 @@ class BalanceApplier {
                  std::chrono::milliseconds pause = std::chrono::seconds{2})
       : sight_(std::move(sight)), loop_(loop), serve_(std::move(serve)), pause_(pause) {}
 
-  // The commands "balance-apply", "balance-wait" and "balance-stop".
-  void apply(const boost::json::object& request, const control::Answer& answer);
-  void wait(const boost::json::object& request, const control::Answer& answer);
-  void stop(const boost::json::object& request, const control::Answer& answer);
-  // The plan under way, or the last one; null: there was none.
-  [[nodiscard]] boost::json::value shown() const;
+  void apply(const Call<api::ApplyBalance>& call);
+  void wait(const Call<api::WaitForMove>& call);
+  void stop(const Call<api::StopBalance>& call);
+  // The plan under way, or the last one.
+  [[nodiscard]] const std::optional<api::AppliedPlan>& shown() const { return shown_; }
 
  private:
   using Then = std::function<void(const boost::json::value& reply)>;
   void ask(boost::json::object request, const Then& then);
-  void take_plan(const boost::json::value& plan, const control::Answer& answer);
+  void take_plan(const api::BalancePlan& plan, const Responder<api::AppliedPlan>& answer);
   void next_move();
   void take_outcome(const boost::json::value& reply);
   void wait_for_outcome();
   void ask_again(const boost::json::value& reply);
   void skip_rest(const std::string& why);
-  void end_move(const char* state, const boost::json::value& reply);
+  void end_move(api::AppliedMoveState state, const boost::json::value& reply);
   void answer_waiters(const boost::json::value& reply);
-  boost::json::object& shown_move() { return shown_.at("moves").at(current_).get_object(); }
-  [[nodiscard]] boost::json::object may_apply(bool first) const;
+  api::AppliedMove& shown_move() { return shown_->moves.at(current_); }
 
   SightSource sight_;
   boost::asio::io_context& loop_;
   control::Handler serve_;
   std::chrono::milliseconds pause_;
   boost::asio::steady_timer timer_{loop_};
-  bool busy_{false};             // from the request to the end of its last migration
-  boost::json::object request_;  // that is being served
-  boost::json::array moves_;     // as the new plan has them
+  bool busy_{false};                     // from the request to the end of its last migration
+  api::BalanceApplyRequest request_;     // that is being served
+  boost::json::object line_;             // of that request, with who asks
+  std::vector<api::BalanceMove> moves_;  // as the new plan has them
   std::size_t current_{0};
   std::string stopped_by_;
   std::map<std::string, boost::json::value> outcomes_;  // by the migration's id; null: none yet
   std::multimap<std::string, control::Answer> waiters_;
   int asks_without_news_{0};
-  boost::json::object shown_;
+  std::optional<api::AppliedPlan> shown_;
   // Requests that are dropped as wardomd stops find it gone.
   std::shared_ptr<bool> lifetime_{std::make_shared<bool>()};
 };

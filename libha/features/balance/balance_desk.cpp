@@ -4,7 +4,6 @@
 #include <boost/json.hpp>
 #include <utility>
 
-#include "libha/base/json/fields.hpp"
 #include "libha/base/proc/thread_priority.hpp"
 #include "libha/control/caller.hpp"
 #include "libha/core/balance/planner.hpp"
@@ -12,78 +11,64 @@
 #include "libha/features/balance/balance_views.hpp"
 
 namespace wardom::daemon {
-namespace {
-
-namespace json = boost::json;
-
-Result<core::BalancePolicy> asked_policy(core::BalancePolicy policy, const json::object& request) {
-  if (request.contains("goal")) {
-    const auto goal = text_of(request, "goal");
-    if (goal != "spread" && goal != "pack") return failure("goal is spread or pack");
-    policy.goal = goal == "pack" ? core::BalanceGoal::pack : core::BalanceGoal::spread;
-  }
-  if (request.contains("eagerness")) {
-    const auto eagerness = count_of(request, "eagerness").value_or(0);
-    if (eagerness < core::kLeastEagerness || eagerness > core::kMostEagerness)
-      return failure("eagerness is a number from 1 to 5");
-    policy.eagerness = static_cast<unsigned>(eagerness);
-  }
-  return policy;
-}
-
-}  // namespace
 
 BalanceDesk::BalanceDesk(boost::asio::io_context& loop, SightSource sight, MigrationFinder& finder,
                          const MigrationTracker& tracker)
     : loop_(loop), sight_(std::move(sight)), finder_(finder), tracker_(tracker) {}
 
-void BalanceDesk::plan(const json::object& request, const control::Answer& answer) {
+void BalanceDesk::plan(const Call<api::PlanBalance>& call) {
   const auto sight = sight_();
   const auto& member = sight.loop.member();
-  const auto policy = asked_policy(sight.config.balance, request);
-  if (!policy)
-    return answer(control::reply_error(kUsage, "balance plan: " + policy.error().message));
-  if (!member.ready()) return answer(not_yet());
-  const bool by_root = control::caller_of(request).role == control::Role::root;
-  if (pending_ >= kMaxPendingPlans - (by_root ? 0 : 1)) return answer(too_many());
+  if (!member.ready()) return call.answer(not_yet());
+  const bool by_root = control::caller_of(call.line).role == control::Role::root;
+  if (pending_ >= kMaxPendingPlans - (by_root ? 0 : 1)) return call.answer(too_many());
   auto scene = member.balance_scene(sight.loop.now().at);
-  scene.policy = policy.value();
+  scene.policy = sight.config.balance;
+  if (call.request.goal) scene.policy.goal = *call.request.goal;
+  if (call.request.eagerness) scene.policy.eagerness = *call.request.eagerness;
   ++pending_;
   if (!worker_) worker_.emplace(1);
   // The answer belongs to the loop's thread, and is only carried here.
-  boost::asio::post(*worker_, [this, scene = std::move(scene), reply = answer]() mutable {
+  boost::asio::post(*worker_, [this, scene = std::move(scene), answer = call.later()]() mutable {
     proc::run_in_background("balance-plan");
     boost::asio::post(loop_, [this, used = scene.policy, made = core::plan_balance(scene),
-                              reply = std::move(reply)] {
+                              answer = std::move(answer)] {
       --pending_;
-      reply(control::reply_with(shown_plan(sight_(), used, made)));
+      answer.reply(shown_plan(sight_(), used, made));
     });
   });
 }
 
-void BalanceDesk::may_apply(const json::object& request, const control::Answer& answer) {
+void BalanceDesk::may_apply(const Call<api::MayApplyBalance>& call) {
   const auto sight = sight_();
   const auto& member = sight.loop.member();
-  const auto* now = request.if_contains("now");
-  auto why = apply_refusal(member.balance(sight.loop.now().at), now != nullptr && *now == true);
+  auto why = apply_refusal(member.balance(sight.loop.now().at), call.request.now);
   // A plan knows a guest in flight only at its source, and would fill its target again.
-  if (const auto* begins = request.if_contains("begins");
-      why.empty() && begins != nullptr && *begins == true)
+  if (why.empty() && call.request.begins)
     for (const auto& view : member.guests())
       if (view.entry.phase == GuestPhase::claimed_incoming ||
           (view.entry.phase == GuestPhase::holding && view.entry.hand_over))
         why = view.entry.name + " is migrating; run this again once it has arrived";
-  answer(why.empty() ? control::reply_with(json::object{})
-                     : control::reply_error(kRefused, Names(sight.config, member).in_text(why)));
+  if (why.empty()) return call.reply({});
+  call.fail(kRefused, Names(sight.config, member).in_text(why));
 }
 
-void BalanceDesk::status(const json::object& /*request*/, const control::Answer& answer) {
-  finder_.list({{"cause", "balance"}}, [this, answer](const json::value& listed) {
-    auto state = balance_state(sight_());
-    state["moved"] = listed.at("result").at("migrations");
-    state["silent"] = listed.at("result").at("silent");
-    answer(control::reply_with(std::move(state)));
-  });
+void BalanceDesk::status(const Call<api::GetBalanceStatus>& call,
+                         std::optional<api::AppliedPlan> applying) {
+  const control::Answer then = [this, answer = call.answer,
+                                applying = std::move(applying)](const boost::json::value& line) {
+    using mapping::key_of;
+    const auto* listed = api::result_in(line);
+    if (listed == nullptr) return answer(line);
+    auto status =
+        mapping::write_object(api::BalanceStatus{balance_state(sight_()), {}, {}, applying});
+    // Other hosts' records keep the keys of a later release.
+    status[key_of(&api::BalanceStatus::moved)] =
+        listed->at(key_of(&api::MigrationList::migrations));
+    status[key_of(&api::BalanceStatus::silent)] = listed->at(key_of(&api::MigrationList::silent));
+    answer(control::reply_with(std::move(status)));
+  };
+  finder_.list({{.cause = mapping::word_of(core::MigrationCause::balance)}, {}, then});
 }
 
 void BalanceDesk::every_second() {

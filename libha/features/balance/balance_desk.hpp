@@ -3,11 +3,11 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/thread_pool.hpp>
-#include <boost/json/object.hpp>
 #include <cstddef>
 #include <optional>
 #include <vector>
 
+#include "libha/api/balance.hpp"
 #include "libha/features/migration/migration_finder.hpp"
 #include "libha/features/migration/migration_tracker.hpp"
 #include "libha/features/request_parts.hpp"
@@ -23,12 +23,9 @@ class BalanceDesk {
   BalanceDesk(boost::asio::io_context& loop, SightSource sight, MigrationFinder& finder,
               const MigrationTracker& tracker);
 
-  // "balance-plan", with `goal` and `eagerness` in the place of wardom.toml's.
-  void plan(const boost::json::object& request, const control::Answer& answer);
-  // "balance-may-apply": refused while no migration is to begin. `now`: also outside the windows.
-  void may_apply(const boost::json::object& request, const control::Answer& answer);
-  // "balance-status".
-  void status(const boost::json::object& request, const control::Answer& answer);
+  void plan(const Call<api::PlanBalance>& call);
+  void may_apply(const Call<api::MayApplyBalance>& call);
+  void status(const Call<api::GetBalanceStatus>& call, std::optional<api::AppliedPlan> applying);
 
   void every_second();
   void add_notes(std::vector<core::Problem>& list) const;

@@ -1,12 +1,10 @@
 #include "libha/features/balance/balance_views.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <cmath>
 #include <map>
 #include <utility>
 
-#include "libha/base/json/fields.hpp"
 #include "libha/base/text/join.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/placement/capacity.hpp"
@@ -15,7 +13,6 @@
 namespace wardom::daemon {
 namespace {
 
-namespace json = boost::json;
 using core::BalanceHold;
 
 constexpr std::size_t kMovesInNote = 4;
@@ -24,91 +21,78 @@ core::BalanceView balance_now(const Sight& sight) {
   return sight.loop.member().balance(sight.loop.now().at);
 }
 
-json::object move_object(const Names& names, const core::BalanceMove& move) {
+api::BalanceMove move_object(const Names& names, const core::BalanceMove& move) {
   const auto tenths = [](double value) { return std::round(value * 10) / 10; };
-  return {{"guest", move.name},
-          {"uuid", to_uuid(move.guest)},
-          {"from", names.host(move.from)},
-          {"to", names.host(move.to)},
-          {"reason", to_text(move.reason)},
-          {"why", names.in_text(move.why)},
-          {"gain_cpu_s", tenths(move.gain)},
-          {"cost_cpu_s", tenths(move.cost)},
-          {"time_ms", whole_ms(move.time)}};
+  return {.guest = move.name,
+          .route = {to_uuid(move.guest), names.host_text(move.from), names.host_text(move.to)},
+          .reason = to_text(move.reason),
+          .why = names.in_text(move.why),
+          .gain_cpu_s = tenths(move.gain),
+          .cost_cpu_s = tenths(move.cost),
+          .time_ms = whole_ms(move.time)};
 }
 
-json::object use_object(const core::HostUse& use) {
-  return {{"cpu_percent", (use.cpu + 5) / 10}, {"memory_percent", (use.memory + 5) / 10}};
+api::BalanceLoad use_object(const core::HostUse& use) {
+  return {(use.cpu + 5) / 10, (use.memory + 5) / 10};
 }
 
-json::object moves_and_conflicts(const Names& names, const core::BalancePlan& plan) {
-  json::array moves;
-  for (const auto& move : plan.moves) moves.push_back(move_object(names, move));
-  json::array conflicts;
-  for (const auto& conflict : plan.conflicts)
-    conflicts.push_back(json::object{{"guests", json::value_from(conflict.guests)},
-                                     {"what", names.in_text(conflict.what)}});
-  return {{"moves", std::move(moves)}, {"conflicts", std::move(conflicts)}};
+api::BalanceAdvice moves_and_conflicts(const Names& names, const core::BalancePlan& plan) {
+  api::BalanceAdvice advice{.conflicts = plan.conflicts};
+  for (const auto& move : plan.moves) advice.moves.push_back(move_object(names, move));
+  for (auto& conflict : advice.conflicts) conflict.what = names.in_text(conflict.what);
+  return advice;
 }
 
 // `collector`: the state of its wardom-health, as `wardomctl health` has it.
-std::string why_without_figures(const Sight& sight, const std::string& collector) {
+std::string why_without_figures(const Sight& sight, std::optional<api::Collector> collector) {
   const std::string start = "; start it there with `systemctl enable --now wardom-health`";
-  if (collector == "absent") return "wardom-health does not run, or [health] mode is off" + start;
-  if (collector == "silent") return "wardom-health has stopped reporting" + start;
+  if (collector == api::Collector::absent)
+    return "wardom-health does not run, or [health] mode is off" + start;
+  if (collector == api::Collector::silent) return "wardom-health has stopped reporting" + start;
   if (sight.loop.member().level() < kSecondLevel)
     return "hosts tell their figures from format level 2 on; upgrade all of them";
-  if (collector.empty()) return "its wardomd does not report; see `wardomctl status`";
+  if (!collector) return "its wardomd does not report; see `wardomctl status`";
   return "none have come lately; the first take up to two intervals of " +
          wardom::to_text(sight.config.balance.interval) + ", and need its libvirt to answer";
 }
 
 // Every host of the domain: also those that take no part, with the reason.
-json::array planned_hosts(const Sight& sight, const core::BalancePlan& plan) {
+std::vector<api::BalanceHost> planned_hosts(const Sight& sight, const core::BalancePlan& plan) {
   const Names names(sight.config, sight.loop.member());
-  std::map<std::string, std::string> collectors;
+  std::map<std::string, std::optional<api::Collector>> collectors;
   const auto health = domain_health(sight);
-  for (const auto& host : health.at("hosts").get_array())
-    collectors[text_of(host.get_object(), "name")] = text_of(host.get_object(), "collector");
-  json::array hosts;
+  for (const auto& host : health.hosts) collectors[host.name] = host.collector;
+  std::vector<api::BalanceHost> hosts;
   for (const auto& view : sight.loop.member().hosts(sight.loop.now().at)) {
     const auto name = names.host_text(view.host);
     const auto planned = std::ranges::find(plan.hosts, view.host, &core::HostBalance::host);
     const bool known = planned != plan.hosts.end() && planned->known;
-    json::object host{{"name", name},
-                      {"known", known},
-                      {"why", nullptr},
-                      {"before", nullptr},
-                      {"after", nullptr}};
+    api::BalanceHost host{name, known};
     if (known) {
-      host["before"] = use_object(planned->before);
-      host["after"] = use_object(planned->after);
+      host.before = use_object(planned->before);
+      host.after = use_object(planned->after);
     } else if (planned != plan.hosts.end()) {
-      host["why"] = "no fresh figures: " + why_without_figures(sight, collectors[name]);
+      host.why = "no fresh figures: " + why_without_figures(sight, collectors[name]);
     } else {
-      host["why"] = "takes no guests now (" + std::string(to_text(view.judged.state)) +
-                    "); see `wardomctl why " + name + "`";
+      host.why = "takes no guests now (" + std::string(to_text(view.judged.state)) +
+                 "); see `wardomctl why " + name + "`";
     }
     hosts.push_back(std::move(host));
   }
   return hosts;
 }
 
-json::object mode_object(const Names& names, const core::BalanceView& view,
-                         const core::BalancePolicy& policy) {
-  json::value held;
-  if (view.hold != BalanceHold::none)
-    held = json::object{{"by", to_text(view.hold)}, {"why", names.in_text(view.why)}};
-  json::array round;
-  for (const auto& one : view.under_way) round.push_back(move_object(names, one.move));
-  return {{"mode", to_text(policy.mode)},
-          {"in_force", view.in_force},
-          {"kept_from_acting_by", names.host(view.cautious)},
-          {"goal", to_text(policy.goal)},
-          {"eagerness", policy.eagerness},
-          {"interval_ms", whole_ms(policy.interval)},
-          {"held", std::move(held)},
-          {"round", std::move(round)}};
+api::BalanceSummary mode_object(const Names& names, const core::BalanceView& view,
+                                const core::BalancePolicy& policy) {
+  api::BalanceSummary summary{.mode = to_text(policy.mode),
+                              .in_force = view.in_force,
+                              .kept_from_acting_by = names.host_name(view.cautious),
+                              .goal = to_text(policy.goal),
+                              .eagerness = policy.eagerness,
+                              .interval_ms = whole_ms(policy.interval)};
+  if (view.hold != BalanceHold::none) summary.held = {to_text(view.hold), names.in_text(view.why)};
+  for (const auto& one : view.under_way) summary.round.push_back(move_object(names, one.move));
+  return summary;
 }
 
 bool any_host_tells_figures(const Sight& sight) {
@@ -150,23 +134,19 @@ std::string apply_refusal(const core::BalanceView& view, bool outside_windows) {
   return {};
 }
 
-json::object balance_state(const Sight& sight) {
+api::BalanceState balance_state(const Sight& sight) {
   const Names names(sight.config, sight.loop.member());
   const auto view = balance_now(sight);
-  auto state = mode_object(names, view, view.policy);
-  state["now_ms"] = sight.loop.now().wall.ms;
-  state["advice"] = nullptr;
-  if (view.advice) state["advice"] = moves_and_conflicts(names, view.advice->plan);
+  api::BalanceState state{mode_object(names, view, view.policy), sight.loop.now().wall};
+  if (view.advice) state.advice = moves_and_conflicts(names, view.advice->plan);
   return state;
 }
 
-json::object shown_plan(const Sight& sight, const core::BalancePolicy& policy,
-                        const core::BalancePlan& plan) {
+api::BalancePlan shown_plan(const Sight& sight, const core::BalancePolicy& policy,
+                            const core::BalancePlan& plan) {
   const Names names(sight.config, sight.loop.member());
-  auto shown = mode_object(names, balance_now(sight), policy);
-  for (auto& [key, value] : moves_and_conflicts(names, plan)) shown[key] = std::move(value);
-  shown["hosts"] = planned_hosts(sight, plan);
-  return shown;
+  return {mode_object(names, balance_now(sight), policy), moves_and_conflicts(names, plan),
+          planned_hosts(sight, plan)};
 }
 
 void add_balance_problems(const Sight& sight, std::vector<core::Problem>& list) {

@@ -2,12 +2,12 @@
 // daemon's state; changes nothing.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <chrono>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "libha/api/balance.hpp"
 #include "libha/core/model/balance_records.hpp"
 #include "libha/features/context.hpp"
 #include "libha/features/migration/log/migration_record.hpp"
@@ -21,10 +21,10 @@ inline constexpr Duration kBalancedLately = std::chrono::hours{1};
 std::string apply_refusal(const core::BalanceView& view, bool outside_windows);
 
 // The mode, what holds balancing back, the round under way and the decider's advice.
-boost::json::object balance_state(const Sight& sight);
+api::BalanceState balance_state(const Sight& sight);
 // `policy`: that it was planned by.
-boost::json::object shown_plan(const Sight& sight, const core::BalancePolicy& policy,
-                               const core::BalancePlan& plan);
+api::BalancePlan shown_plan(const Sight& sight, const core::BalancePolicy& policy,
+                            const core::BalancePlan& plan);
 
 // The advice, the rule conflicts, and what rounds have migrated lately.
 void add_balance_problems(const Sight& sight, std::vector<core::Problem>& list);

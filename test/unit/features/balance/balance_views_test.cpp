@@ -1,12 +1,10 @@
 // What wardomd says of balancing.
 #include "libha/features/balance/balance_views.hpp"
 
-#include <boost/json.hpp>
 #include <catch2/catch.hpp>
 #include <string>
 #include <vector>
 
-#include "libha/base/json/fields.hpp"
 #include "libha/core/balance/planner.hpp"
 #include "libha/features/status/metrics.hpp"
 #include "test/unit/features/api_fixture.hpp"
@@ -34,10 +32,9 @@ TEST_CASE_METHOD(ApiFixture, "without_wardom_health_only_the_plan_says_what_is_m
   const auto now = sight();
   const auto scene = now.loop.member().balance_scene(now.loop.now().at);
   const auto plan = shown_plan(now, scene.policy, core::plan_balance(scene));
-  CHECK(plan.at("moves").as_array().empty());
-  CHECK(plan.at("held").at("by") == "figures");
-  CHECK_THAT(text_of(plan.at("hosts").at(0).as_object(), "why"),
-             Catch::Contains("systemctl enable --now wardom-health"));
+  CHECK(plan.moves.empty());
+  CHECK(plan.held.value().by == "figures");
+  CHECK_THAT(plan.hosts.at(0).why.value(), Catch::Contains("systemctl enable --now wardom-health"));
   std::vector<core::Problem> problems;
   add_balance_problems(now, problems);
   CHECK(problems.empty());
