@@ -41,7 +41,8 @@ redfish::Options redfish_times(const Timing& timing) {
 
 Result<std::unique_ptr<HostPower>> HostPower::create(const Timing& timing,
                                                      const std::vector<const HostConfig*>& hosts,
-                                                     HostId self, const port::PowerEvents& events) {
+                                                     HostId self, const port::PowerEvents& events,
+                                                     const BmcWording& wording) {
   std::unique_ptr<HostPower> power(new HostPower);
   auto by_ipmi = configured_times(timing);
   auto by_redfish = redfish_times(timing);
@@ -54,6 +55,8 @@ Result<std::unique_ptr<HostPower>> HostPower::create(const Timing& timing,
     else if (host->id != self)
       return added.error();
   }
+  for (auto& bmc : by_ipmi.bmcs) bmc.wording = wording.ipmi;
+  for (auto& bmc : by_redfish.bmcs) bmc.wording = wording.redfish;
   auto ipmi = IpmiPower::create(std::move(by_ipmi), events);
   if (!ipmi) return ipmi.error();
   power->adapters_[BmcProtocol::ipmi] = std::move(ipmi).value();

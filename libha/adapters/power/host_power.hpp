@@ -6,11 +6,18 @@
 #include <memory>
 #include <vector>
 
+#include "libha/adapters/power/ipmi/bmc_access.hpp"
+#include "libha/adapters/power/redfish/access.hpp"
 #include "libha/config/config.hpp"
 #include "libha/core/base/result.hpp"
 #include "libha/port/power.hpp"
 
 namespace wardom {
+
+struct BmcWording {
+  IpmiWording ipmi{};
+  redfish::Wording redfish{};
+};
 
 class HostPower final : public port::PowerAdapter {
  public:
@@ -19,7 +26,8 @@ class HostPower final : public port::PowerAdapter {
   // Error: another password cannot be read, or an option is wrong; names the host.
   static Result<std::unique_ptr<HostPower>> create(const Timing& timing,
                                                    const std::vector<const HostConfig*>& hosts,
-                                                   HostId self, const port::PowerEvents& events);
+                                                   HostId self, const port::PowerEvents& events,
+                                                   const BmcWording& wording = {});
 
   void ask(Ticket ticket, HostId host) override;
   void power_off(Ticket ticket, HostId host, const Bits128& guid) override;

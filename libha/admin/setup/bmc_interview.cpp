@@ -5,7 +5,6 @@
 #include <fstream>
 #include <set>
 
-#include "libha/admin/setup/bmc_remedies.hpp"
 #include "libha/admin/setup/plan.hpp"
 #include "libha/base/input/text.hpp"
 #include "libha/config/redfish_keys.hpp"
@@ -336,11 +335,9 @@ class BmcInterview {
     dialogue_.say("Reading the BMCs ...");
     std::vector<BmcQuery> queries;
     for (const auto& host : config.hosts)
-      if (host.bmc) queries.push_back({text, host.name, choices_.bmc_password, choices_.bmc_ca});
-    auto findings = read_bmcs(cluster_, hosts_, config, queries);
-    for (auto& [host, fault] : findings.faults)
-      fault.reason = with_setups_remedy(fault.reason, host);
-    return findings;
+      if (host.bmc)
+        queries.push_back({text, host.name, choices_.bmc_password, choices_.bmc_ca, true});
+    return read_bmcs(cluster_, hosts_, config, queries);
   }
 
   const Options& options_;

@@ -165,8 +165,9 @@ struct BmcQuery {
   std::string host{};
   std::string password{};
   std::string ca{};
+  bool from_answers{false};  // remedies name setup's questions and options, not the file's keys
 };
-BOOST_DESCRIBE_STRUCT(BmcQuery, (), (config, host, password, ca))
+BOOST_DESCRIBE_STRUCT(BmcQuery, (), (config, host, password, ca, from_answers))
 struct BmcReading {
   std::string error{};  // empty: it has answered
   bool on{false};

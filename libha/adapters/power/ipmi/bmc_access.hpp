@@ -12,6 +12,16 @@
 
 namespace wardom {
 
+// The parts of remedies that depend on where the settings come from.
+struct IpmiWording {
+  std::string user{"`user` in wardom.toml and restart wardomd"};
+  std::string password{"the file named by `password_file` and restart wardomd"};
+  std::string address{"`address` in wardom.toml"};
+  std::string set_privilege{"correct `privilege` in wardom.toml"};
+  std::string workarounds{"`workarounds` in wardom.toml(5)"};
+  std::string set_cipher_suite{"set bmc.cipher_suite to"};
+};
+
 struct BmcAccess {
   HostId host;
   // "address" or "address:port"; an IPv6 address with a port as "[address]:port". A name works as
@@ -26,6 +36,7 @@ struct BmcAccess {
   // Names as in FreeIPMI's ipmipower(8): authcap intel20 supermicro20 sun20 opensesspriv
   // integritycheckvalue nochecksumcheck.
   std::vector<std::string> workarounds;
+  IpmiWording wording{};
 };
 
 // FreeIPMI's flag bits for the names. Error: the first unknown name, and the known ones.

@@ -58,46 +58,47 @@ bool is_silence(int error) {
 }
 
 // "CAUSE; REMEDY". FreeIPMI's own texts, such as "password invalid", name no remedy.
-std::string explain(ipmi_ctx_t context) {
+std::string explain(ipmi_ctx_t context, const IpmiWording& wording) {
   const int error = ipmi_ctx_errnum(context);
   switch (error) {
     case IPMI_ERR_USERNAME_INVALID:
-      return "it does not know the user; correct `user` in wardom.toml and restart wardomd, or "
-             "enable that user on the BMC";
+      return "it does not know the user; correct " + wording.user +
+             ", or enable that user on the BMC";
     case IPMI_ERR_PASSWORD_INVALID:
     case IPMI_ERR_PASSWORD_VERIFICATION_TIMEOUT:
-      return "it refuses the password; correct the file named by `password_file` and restart "
-             "wardomd, or unlock the account on the BMC";
+      return "it refuses the password; correct " + wording.password +
+             ", or unlock the account on the BMC";
     case IPMI_ERR_K_G_INVALID:
       return "it demands a BMC key (K_g); clear that key on the BMC";
     case IPMI_ERR_PRIVILEGE_LEVEL_CANNOT_BE_OBTAINED:
     case IPMI_ERR_PRIVILEGE_LEVEL_INSUFFICIENT:
       return "it denies the user the privilege level; make the user an operator on the BMC's LAN "
-             "channel, or correct `privilege` in wardom.toml";
+             "channel, or " + wording.set_privilege;
     case IPMI_ERR_BMC_BUSY:
       return "it is busy or has no free session; close other IPMI clients, or wait a minute for "
              "abandoned sessions to expire";
     case IPMI_ERR_HOSTNAME_INVALID:
-      return "its name cannot be resolved; correct `address` in wardom.toml, or give an IP address";
+      return "its name cannot be resolved; correct " + wording.address + ", or give an IP address";
     case IPMI_ERR_IPMI_2_0_UNAVAILABLE:
       return "it does not speak IPMI 2.0; enable that on the BMC, or use Redfish";
     default:
       return std::string("it fails with \"") + ipmi_ctx_errormsg(context) +
-             "\"; see the BMC's log, and `workarounds` in wardom.toml(5)";
+             "\"; see the BMC's log, and " + wording.workarounds;
   }
 }
 
-BmcFailure failure_of(ipmi_ctx_t context) {
+BmcFailure failure_of(ipmi_ctx_t context, const IpmiWording& wording) {
   if (is_silence(ipmi_ctx_errnum(context))) return no_answer();
-  return {kind_of(ipmi_ctx_errnum(context)), explain(context)};
+  return {kind_of(ipmi_ctx_errnum(context)), explain(context, wording)};
 }
 
 BmcFailure no_common_suite(const BmcAccess& access, BmcFailure last) {
   std::string suites;
   for (const auto suite : access.cipher_suites)
     suites += (suites.empty() ? "" : " or ") + std::to_string(suite);
-  last.message = "it opens no session with cipher suite " + suites +
-                 "; set bmc.cipher_suite to one that `ipmitool lan print` lists on that host";
+  last.message = "it opens no session with cipher suite " + suites + "; " +
+                 access.wording.set_cipher_suite +
+                 " one that `ipmitool lan print` lists on that host";
   last.fault = PowerFault::other;
   return last;
 }
@@ -128,6 +129,7 @@ BmcFailure no_answer() {
 
 struct BmcSession::Context {
   ipmi_ctx_t ipmi{ipmi_ctx_create()};
+  IpmiWording wording;
   Context() = default;
   Context(const Context&) = delete;
   Context& operator=(const Context&) = delete;
@@ -205,9 +207,10 @@ std::unique_ptr<BmcSession> BmcSession::open(const BmcAccess& access, SessionTim
                                     static_cast<unsigned>(times.retransmission.count()),
                                     flags.value(), IPMI_FLAGS_DEFAULT) == 0) {
       *choice = {index, true};
+      context->wording = access.wording;
       return std::unique_ptr<BmcSession>(new BmcSession(std::move(context)));
     }
-    *failure = failure_of(context->ipmi);
+    *failure = failure_of(context->ipmi, access.wording);
     const int error = ipmi_ctx_errnum(context->ipmi);
     if (error == IPMI_ERR_PRIVILEGE_LEVEL_CANNOT_BE_OBTAINED) {
       no_privilege = *failure;
@@ -235,7 +238,7 @@ port::PowerState BmcSession::read(BmcFailure* failure) {
   const Response status(tmpl_cmd_get_chassis_status_rs);
   if (status.get() == nullptr ||
       ipmi_cmd_get_chassis_status(context_->ipmi, status.get()) < 0) {
-    *failure = failure_of(context_->ipmi);
+    *failure = failure_of(context_->ipmi, context_->wording);
     return port::PowerState::unknown;
   }
   std::uint64_t on = 0;
@@ -249,7 +252,7 @@ port::PowerState BmcSession::read(BmcFailure* failure) {
 std::optional<Bits128> BmcSession::system_guid(BmcFailure* failure) {
   const Response answer(tmpl_cmd_get_system_guid_rs);
   if (answer.get() == nullptr || ipmi_cmd_get_system_guid(context_->ipmi, answer.get()) < 0) {
-    *failure = failure_of(context_->ipmi);
+    *failure = failure_of(context_->ipmi, context_->wording);
     const bool busy = ipmi_ctx_errnum(context_->ipmi) == IPMI_ERR_BMC_BUSY;
     if (busy || failure->kind != BmcFailure::Kind::refused) return std::nullopt;
     return Bits128{};
@@ -265,7 +268,7 @@ bool BmcSession::control(unsigned what, BmcFailure* failure) {
   if (answer.get() != nullptr &&
       ipmi_cmd_chassis_control(context_->ipmi, static_cast<std::uint8_t>(what), answer.get()) == 0)
     return true;
-  *failure = failure_of(context_->ipmi);
+  *failure = failure_of(context_->ipmi, context_->wording);
   return false;
 }
 

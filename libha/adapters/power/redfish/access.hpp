@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <string>
 
 #include "libha/core/base/ids.hpp"
@@ -27,6 +28,15 @@ struct Trust {
   std::string fingerprint;  // SHA-256 of the certificate, "AB:CD:…"; takes precedence
 };
 
+// The parts of remedies that depend on where the settings come from.
+struct Wording {
+  std::string account{"`user` or the password file and restart wardomd"};
+  std::string set_system{"set `system` in this host's bmc table to"};
+  std::string set_fingerprint{"set `fingerprint`"};
+  std::string ca_setting{"`ca_file`"};
+  std::optional<std::string> ca_file{};  // none: its path
+};
+
 struct Access {
   HostId host;
   Origin origin;
@@ -34,6 +44,7 @@ struct Access {
   std::string user;
   std::string password;
   std::string system;  // the last segment of the system's path; empty: the only system
+  Wording wording{};
 };
 
 }  // namespace wardom::redfish

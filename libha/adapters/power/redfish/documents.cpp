@@ -180,7 +180,8 @@ Result<SystemsPage> parse_systems(const Origin& origin, std::string_view body) {
   return page;
 }
 
-Result<std::string> choose_system(const SystemsPage& all, std::string_view wanted) {
+Result<std::string> choose_system(const SystemsPage& all, std::string_view wanted,
+                                  const Wording& wording) {
   if (all.members.empty()) return failure(std::string("the BMC lists no system") + kCheckService);
   const auto is_wanted = [&](const std::string& path) { return last_segment(path) == wanted; };
   if (wanted.empty()) {
@@ -193,7 +194,7 @@ Result<std::string> choose_system(const SystemsPage& all, std::string_view wante
     names += (i == 0 ? "" : ", ") + excerpt(last_segment(all.members[i]));
   return failure((wanted.empty() ? "the BMC has several systems"
                                  : "the BMC has no single system " + excerpt(wanted)) +
-                 "; set `system` in this host's bmc table to one of " + names +
+                 "; " + wording.set_system + " one of " + names +
                  (all.members.size() > kMaxSystemsListed ? ", ..." : ""));
 }
 

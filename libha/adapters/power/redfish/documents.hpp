@@ -43,7 +43,8 @@ struct SystemsPage {
 };
 Result<SystemsPage> parse_systems(const Origin& origin, std::string_view body);
 // The member that `wanted` names, or the only one if `wanted` is empty.
-Result<std::string> choose_system(const SystemsPage& all, std::string_view wanted);
+Result<std::string> choose_system(const SystemsPage& all, std::string_view wanted,
+                                  const Wording& wording = {});
 
 struct System {
   port::PowerState power{port::PowerState::unknown};

@@ -125,9 +125,10 @@ long milliseconds_until(Clock::time_point when) {
 
 class HttpsClient::Impl {
  public:
-  Impl(Origin origin, Trust trust, const Shutdown& shutdown)
+  Impl(Origin origin, Trust trust, Wording wording, const Shutdown& shutdown)
       : origin_(std::move(origin)),
         ca_file_(std::move(trust.ca_file)),
+        wording_(std::move(wording)),
         pin_{std::move(trust.fingerprint), {}},
         shutdown_(shutdown) {
     static std::once_flag ready;
@@ -255,13 +256,14 @@ class HttpsClient::Impl {
              "; check the address, and correct `fingerprint` if the certificate was replaced";
     std::string detail = detail_.front() != '\0' ? detail_.data() : curl_easy_strerror(code);
     std::ranges::replace_if(detail, [](unsigned char c) { return c < ' ' || c > '~'; }, '?');
+    const auto ca_file = wording_.ca_file.value_or(ca_file_.string());
     switch (code) {
       case CURLE_PEER_FAILED_VERIFICATION:
-        return "its certificate is not trusted (" + detail + "); put its issuer into " +
-               ca_file_.string() + " and use the name in the certificate, or set `fingerprint`";
+        return "its certificate is not trusted (" + detail + "); put its issuer into " + ca_file +
+               " and use the name in the certificate, or " + wording_.set_fingerprint;
       case CURLE_SSL_CACERT_BADFILE:
-        return "no certificate can be read from " + ca_file_.string() +
-               "; give a PEM file as `ca_file`";
+        return "no certificate can be read from " + ca_file + "; give a PEM file as " +
+               wording_.ca_setting;
       case CURLE_SSL_CONNECT_ERROR:
         return "TLS fails (" + detail + "); check the port, and enable TLS 1.2 or newer on the BMC";
       case CURLE_WRITE_ERROR:
@@ -280,6 +282,7 @@ class HttpsClient::Impl {
 
   const Origin origin_;
   const std::filesystem::path ca_file_;
+  const Wording wording_;
   Pin pin_;
   bool timed_out_{false};
   const Shutdown& shutdown_;
@@ -288,8 +291,9 @@ class HttpsClient::Impl {
   std::unique_ptr<CURL, void (*)(CURL*)> easy_{nullptr, curl_easy_cleanup};
 };
 
-HttpsClient::HttpsClient(Origin origin, Trust trust, const Shutdown& shutdown)
-    : impl_(std::make_unique<Impl>(std::move(origin), std::move(trust), shutdown)) {}
+HttpsClient::HttpsClient(Origin origin, Trust trust, Wording wording, const Shutdown& shutdown)
+    : impl_(std::make_unique<Impl>(std::move(origin), std::move(trust), std::move(wording),
+                                   shutdown)) {}
 HttpsClient::~HttpsClient() = default;
 
 Result<HttpsResponse> HttpsClient::send(HttpsRequest request) { return impl_->follow(request); }

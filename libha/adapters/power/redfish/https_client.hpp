@@ -50,7 +50,7 @@ inline constexpr const char* kNoAnswerRemedy =
 
 class HttpsClient {
  public:
-  HttpsClient(Origin origin, Trust trust, const Shutdown& shutdown);
+  HttpsClient(Origin origin, Trust trust, Wording wording, const Shutdown& shutdown);
   ~HttpsClient();
   HttpsClient(const HttpsClient&) = delete;
   HttpsClient& operator=(const HttpsClient&) = delete;

@@ -67,7 +67,7 @@ Session::Session(Access access, std::chrono::milliseconds timeout, const Shutdow
     : access_(std::move(access)),
       timeout_(timeout),
       events_(std::move(events)),
-      client_(access_.origin, access_.trust, shutdown) {}
+      client_(access_.origin, access_.trust, access_.wording, shutdown) {}
 
 Session::~Session() {
   log_out();
@@ -195,9 +195,8 @@ Result<void> Session::log_in() {
     const bool full = parse_error_name(response.body) == "SessionLimitExceeded";
     if (!full && (is_denial(response.status) || response.status == 400))
       return hold("it refuses user \"" + access_.user + "\" or the password (" +
-                      status_text(response) +
-                      "); correct `user` or the password file and restart wardomd, or unlock the "
-                      "account on the BMC",
+                      status_text(response) + "); correct " + access_.wording.account +
+                      ", or unlock the account on the BMC",
                   Refusal::credentials);
     return hold("it opens no session (" + status_text(response) +
                     "); close unused sessions on the BMC, or restart it",
@@ -226,7 +225,7 @@ Result<void> Session::find_system() {
     all.several = all.several || page.value().several;
     all.next = page.value().next;
   }
-  auto chosen = choose_system(all, access_.system);
+  auto chosen = choose_system(all, access_.system, access_.wording);
   if (!chosen) return chosen.error();
   system_path_ = std::move(chosen).value();
   systems_ = std::move(all.members);

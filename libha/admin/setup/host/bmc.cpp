@@ -30,13 +30,35 @@ std::string path_of(const proc::Descriptor& file) {
   return "/proc/self/fd/" + std::to_string(file.get());
 }
 
+BmcWording wording_for(const BmcQuery& query) {
+  constexpr const char* kCaFile = "the CA file";  // its path is that of a copy in memory
+  if (!query.from_answers) return {.redfish = {.ca_file = kCaFile}};
+  const std::string again = "run setup again with --set ";
+  const auto of_host = again + "host." + query.host + ".bmc.";
+  return {
+      {.user = "the user",
+       .password = "the password",
+       .address = "the address",
+       .set_privilege =
+           again + R"(bmc.privilege=admin, or with --set 'bmc.workarounds=["opensesspriv"]')",
+       .workarounds = again + R"('bmc.workarounds=["NAME"]' for one of those in wardom.toml(5))",
+       .set_cipher_suite = again + "bmc.cipher_suite=N for"},
+      {.account = "the user or the password",
+       .set_system = of_host + "system=NAME for",
+       .set_fingerprint = of_host + "fingerprint=SHA256",
+       .ca_setting = "--bmc-ca-file",
+       .ca_file = kCaFile}};
+}
+
 // An adapter answers each request once, within its timeout, and tells the GUID before that.
-Result<port::PowerReading> read_once(const Timing& timing, const HostConfig& host, Bits128& guid) {
+Result<port::PowerReading> read_once(const Timing& timing, const HostConfig& host,
+                                     const BmcWording& wording, Bits128& guid) {
   std::promise<port::PowerReading> answer;
   const auto power = HostPower::create(
       timing, {&host}, kNoHost,
       {[&](port::PowerReading reading) { answer.set_value(std::move(reading)); },
-       [](const port::PowerOffSent&) {}, [&](const port::BmcIdentified& bmc) { guid = bmc.guid; }});
+       [](const port::PowerOffSent&) {}, [&](const port::BmcIdentified& bmc) { guid = bmc.guid; }},
+      wording);
   if (!power) return power.error();
   auto answered = answer.get_future();
   power.value()->ask(Ticket{}.next(), host.id);
@@ -57,16 +79,14 @@ Result<BmcReading> read_repeatedly(const BmcQuery& query, bool repeats_silence) 
   if (!host.bmc->ca_file.empty()) host.bmc->ca_file = path_of(ca.value());
   for (int attempt = 1;; ++attempt) {
     Bits128 guid;
-    const auto reading = read_once(config.timing, host, guid);
+    const auto reading = read_once(config.timing, host, wording_for(query), guid);
     if (!reading) return BmcReading{.error = reading.error().message};
     const auto fault = reading.value().fault;
     if (attempt < kBmcAttempts &&
         (fault == PowerFault::slow_session || (repeats_silence && fault == PowerFault::silence)))
       continue;
-    auto error = reading.value().error;
-    if (const auto at = error.find(path_of(ca.value())); at != std::string::npos)
-      error.replace(at, path_of(ca.value()).size(), "the CA file");
-    return BmcReading{error, reading.value().state != port::PowerState::off, to_hex(guid)};
+    return BmcReading{reading.value().error, reading.value().state != port::PowerState::off,
+                      to_hex(guid)};
   }
 }
 
