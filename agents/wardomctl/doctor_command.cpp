@@ -32,7 +32,7 @@ int run_doctor(const DoctorOptions& options, const std::string& socket) {
          if (!options.as_json) std::cout << doctor::print_line(one, paint) << std::flush;
        }});
   if (options.as_json)
-    std::cout << doctor::to_json(host, results) << "\n";
+    print_json(mapping::write(doctor::report_of(host, results)));
   else
     std::cout << doctor::print_remedies(results, paint);
   return doctor::has_passed(results) ? kDone : kFailed;
@@ -45,7 +45,7 @@ void add_doctor_command(CLI::App& app, const std::string& socket, int& exit_code
   const auto options = std::make_shared<DoctorOptions>();
   auto* command = app.add_subcommand(
       "doctor", "Check this host and its domain, with a remedy for each finding; changes nothing");
-  add_json_flag(*command, options->as_json);
+  add_json_flag<doctor::Report>(*command, options->as_json);
   command->add_option("--config", options->config, "The cluster's configuration")
       ->capture_default_str();
   command->add_option("--timeout", options->timeout_s, "Seconds that each check may take")

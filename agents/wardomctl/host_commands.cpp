@@ -2,8 +2,6 @@
 
 #include <unistd.h>
 
-#include <boost/describe/enum_to_string.hpp>
-#include <boost/json.hpp>
 #include <csignal>
 #include <iostream>
 #include <memory>
@@ -11,7 +9,6 @@
 
 #include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/command.hpp"
-#include "agents/wardomctl/json_text.hpp"
 #include "libha/admin/hosts/membership.hpp"
 #include "libha/admin/hosts/shutdown.hpp"
 #include "libha/admin/hosts/update.hpp"
@@ -21,10 +18,9 @@
 namespace wardom::ctl {
 namespace {
 
-namespace json = boost::json;
-
+template <class Output>
 void add_common_flags(CLI::App& command, host_admin::CommonOptions& options, bool& as_json) {
-  add_json_flag(command, as_json);
+  add_json_flag<Output>(command, as_json);
   command.add_flag("--dry-run", options.dry_run, "Check all that can be checked; change nothing");
   command.add_flag("--yes", options.yes, "Do not ask");
   remote::add_ssh_flags(command, options.ssh);
@@ -42,20 +38,29 @@ struct UpdateWords : host_admin::UpdateOptions {
   bool as_json{false};
 };
 
+struct UpdatedHost {
+  std::string name{};
+  host_admin::UpdateStage stage{};
+};
+BOOST_DESCRIBE_STRUCT(UpdatedHost, (), (name, stage))
+
+struct UpdateProgress {
+  bool complete{false};
+  std::vector<UpdatedHost> hosts{};
+  std::optional<std::string> error{};
+};
+BOOST_DESCRIBE_STRUCT(UpdateProgress, (), (complete, hosts, error))
+
 void print_update(const host_admin::UpdateRecord& record, bool as_json) {
-  json::array hosts;
+  UpdateProgress shown{!record.hosts.empty() && record.is_complete()};
+  if (!record.error.empty()) shown.error = record.error;
   TextTable table({"HOST", "STAGE"});
   for (const auto& host : record.hosts) {
-    const char* stage = boost::describe::enum_to_string(host.stage, "?");
-    hosts.push_back(json::object{{"name", host.name}, {"stage", stage}});
-    table.add({{host.name}, {stage}});
+    shown.hosts.push_back({host.name, host.stage});
+    table.add({{host.name}, {mapping::word_of(host.stage)}});
   }
   if (as_json)
-    std::cout << json_text(json::object{
-                     {"complete", !record.hosts.empty() && record.is_complete()},
-                     {"hosts", std::move(hosts)},
-                     {"error", record.error.empty() ? json::value() : json::value(record.error)}})
-              << "\n";
+    print_json(mapping::write(shown));
   else if (!table.empty())
     std::cout << table.print(Paint(stdout_takes_colours()));
 }
@@ -115,7 +120,7 @@ void add_update(CLI::App& host, int& exit_code) {
       ->excludes(hosts)
       ->excludes(all);
   command->add_flag("--resume", words->resume)->group("");
-  add_common_flags(*command, *words, words->as_json);
+  add_common_flags<UpdateProgress>(*command, *words, words->as_json);
   command->callback([words, &exit_code] { exit_code = update(*words); });
 }
 
@@ -127,16 +132,20 @@ struct MembershipWords : host_admin::CommonOptions {
   bool as_json{false};
 };
 
+struct ChangedMembership {
+  std::string host{};
+  unsigned id{0};
+  bool dry_run{false};
+  std::vector<std::string> notes{};
+};
+BOOST_DESCRIBE_STRUCT(ChangedMembership, (), (host, id, dry_run, notes))
+
 int print_membership(const MembershipWords& words, const char* done,
                      const setup::Outcome<host_admin::MembershipResult>& outcome) {
   if (!outcome) return fail_at_stop(outcome.error());
   const auto& [id, notes] = outcome.value();
   if (words.as_json) {
-    std::cout << json_text(json::object{{"host", words.entry.name},
-                                        {"id", id},
-                                        {"dry_run", words.dry_run},
-                                        {"notes", json::value_from(notes)}})
-              << "\n";
+    print_json(mapping::write(ChangedMembership{words.entry.name, id, words.dry_run, notes}));
     return kDone;
   }
   std::cout << "host " << words.entry.name << " (id " << id << ") "
@@ -158,7 +167,7 @@ void add_membership(CLI::App& host, int& exit_code) {
       ->allow_extra_args(false);
   add->add_option("--id", entry.id, "Default: the lowest one that was never used")
       ->check(CLI::Range(1U, unsigned{kMaxHostId}));
-  add_common_flags(*add, *words, words->as_json);
+  add_common_flags<ChangedMembership>(*add, *words, words->as_json);
   add->callback([words, add, &exit_code] {
     exit_code = audited(*add, [&] {
       return print_membership(*words, "added", host_admin::add_host(*words, words->entry));
@@ -169,7 +178,7 @@ void add_membership(CLI::App& host, int& exit_code) {
   remove->add_option("HOST", entry.name, "Its name in wardom.toml")->required();
   remove->add_flag("--restart", words->restart,
                    "Shut down guests that cannot migrate, and start them elsewhere");
-  add_common_flags(*remove, *words, words->as_json);
+  add_common_flags<ChangedMembership>(*remove, *words, words->as_json);
   remove->callback([words, remove, &exit_code] {
     exit_code = audited(*remove, [&] {
       return print_membership(*words, "removed",
@@ -187,6 +196,12 @@ struct PowerWords {
   bool as_json{false};
 };
 
+struct SwitchedHost {
+  std::string host{};
+  api::Power power{};
+};
+BOOST_DESCRIBE_STRUCT(SwitchedHost, (), (host, power))
+
 int switch_power(const std::string& socket, const PowerWords& words) {
   constexpr std::chrono::seconds kPowerTimeout{70};
   for (const auto power : {api::Power::off, api::Power::on}) {
@@ -202,15 +217,15 @@ int switch_power(const std::string& socket, const PowerWords& words) {
               << std::flush;
   }
   if (words.as_json)
-    std::cout << json::object{{"host", words.host}, {"power", words.change == "off" ? "off" : "on"}}
-              << "\n";
+    print_json(mapping::write(
+        SwitchedHost{words.host, words.change == "off" ? api::Power::off : api::Power::on}));
   return kDone;
 }
 
 void add_power(CLI::App& host, const std::string& socket, int& exit_code) {
   const auto words = std::make_shared<PowerWords>();
   auto* command = host.add_subcommand("power", "Switch a host by its BMC or its outlets");
-  add_json_flag(*command, words->as_json);
+  add_json_flag<SwitchedHost>(*command, words->as_json);
   command->add_option("on|off|cycle", words->change)
       ->required()
       ->check(CLI::IsMember({"on", "off", "cycle"}));
@@ -226,6 +241,15 @@ struct ShutdownWords : host_admin::ShutdownOptions {
   bool as_json{false};
 };
 
+struct ShutdownOrder {
+  bool dry_run{false};
+  std::vector<std::vector<std::string>> guests{};  // wave by wave
+  std::vector<std::string> hosts{};
+  bool stays_disarmed{false};
+  std::vector<std::string> errors{};
+};
+BOOST_DESCRIBE_STRUCT(ShutdownOrder, (), (dry_run, guests, hosts, stays_disarmed, errors))
+
 int shut_down(const ShutdownWords& words) {
   if (words.deadline < host_admin::kShortestShutdown || words.deadline > std::chrono::hours{1})
     return fail(kUsage, "--deadline: give a time from 10s to 1h");
@@ -233,24 +257,19 @@ int shut_down(const ShutdownWords& words) {
   const auto outcome = host_admin::shut_down_domain(words);
   if (!outcome) return fail_at_stop(outcome.error());
   const auto& [waves, hosts, errors, stays_disarmed] = outcome.value();
-  json::array order;
+  std::vector<std::vector<std::string>> order;
   std::string text;
   for (const auto& wave : waves) {
     std::vector<std::string> names;
     names.reserve(wave.size());
     for (const auto& guest : wave) names.push_back(guest.name);
-    order.push_back(json::value_from(names));
+    order.push_back(names);
     text += std::to_string(order.size()) + ". shut down " + printable(joined(names)) + "\n";
   }
   if (!hosts.empty())
     text += std::to_string(order.size() + 1) + ". power off " + joined(hosts) + "\n";
   if (words.as_json)
-    std::cout << json_text(json::object{{"dry_run", words.dry_run},
-                                        {"guests", std::move(order)},
-                                        {"hosts", json::value_from(hosts)},
-                                        {"stays_disarmed", stays_disarmed},
-                                        {"errors", json::value_from(errors)}})
-              << "\n";
+    print_json(mapping::write(ShutdownOrder{words.dry_run, order, hosts, stays_disarmed, errors}));
   else if (words.dry_run)
     std::cout << text;
   else if (errors.empty())
@@ -277,7 +296,7 @@ void add_shutdown_command(CLI::App& domain, int& exit_code) {
   add_time_option(*command, "--deadline", words->deadline,
                   "By then the guests are off or killed, and the hosts are told to power off");
   command->add_flag("--guests-only", words->guests_only, "Leave the hosts running; needs no ssh");
-  add_common_flags(*command, *words, words->as_json);
+  add_common_flags<ShutdownOrder>(*command, *words, words->as_json);
   command->callback([words, &exit_code] { exit_code = shut_down(*words); });
 }
 

@@ -36,6 +36,15 @@ struct MeasureOptions {
   bool as_json{false};
 };
 
+// For the schema: what watchdog::to_json() writes, whose every byte is fixed.
+struct MeasuredWatchdog {
+  std::string fingerprint{};
+  api::Milliseconds w_ms{};
+  api::Milliseconds timeout_ms{};
+  std::string driver{};
+};
+BOOST_DESCRIBE_STRUCT(MeasuredWatchdog, (), (fingerprint, w_ms, timeout_ms, driver))
+
 std::string boot_id() {
   std::ifstream file("/proc/sys/kernel/random/boot_id");
   std::string id;
@@ -181,7 +190,7 @@ void add_measure_watchdog(CLI::App& host, int& exit_code) {
                    "Where the measurement is kept, on this host's own disk")
       ->capture_default_str();
   command->add_flag("--yes", options->yes, "Do not ask");
-  add_json_flag(*command, options->as_json);
+  add_json_flag<MeasuredWatchdog>(*command, options->as_json);
   command->callback([options, command, &exit_code] {
     exit_code = audited(*command, [&] { return run(*options); });
   });

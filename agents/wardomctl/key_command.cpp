@@ -128,14 +128,14 @@ void add_key_commands(CLI::App& app, const std::string& socket, int& exit_code) 
   key->require_subcommand(1);
   auto* status =
       key->add_subcommand("status", "Show the key in use, and the progress of a rotation");
-  add_json_flag(*status, options->as_json);
+  add_json_flag<api::KeyStatus>(*status, options->as_json);
   status->callback([options] {
     options->exit_code = show(call<api::GetKeyStatus>(options->socket, {}, kAskPatience),
                               options->as_json, print_key);
   });
   auto* rotate_ = key->add_subcommand(
       "rotate", "Change the key on every host of the domain while everything runs");
-  add_json_flag(*rotate_, options->as_json);
+  add_json_flag<std::optional<api::KeyStatus>>(*rotate_, options->as_json);
   auto* prepared = rotate_->add_flag(
       "--prepared", options->prepared,
       "Change to the key that lies on every host already, in the present one's file name with "

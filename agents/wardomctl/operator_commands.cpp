@@ -140,6 +140,28 @@ Leaving leaving_of(const api::HostDetails& host) {
   return left;
 }
 
+// What `host maintenance on --json` adds to wardomd's answer.
+struct MaintenanceNotes {
+  std::optional<std::vector<std::string>> left_behind{};
+  std::optional<api::Warning> admission{};
+};
+BOOST_DESCRIBE_STRUCT(MaintenanceNotes, (), (left_behind, admission))
+void json_keys(mapping::Keys<MaintenanceNotes>& keys) {
+  keys.omit_default(&MaintenanceNotes::admission);
+}
+
+// For the schema.
+template <class Reply>
+struct WithNotes {
+  Reply reply{};
+  MaintenanceNotes notes{};
+  BOOST_DESCRIBE_CLASS(WithNotes, (), (reply, notes), (), ())
+};
+template <class Reply>
+void json_keys(mapping::Keys<WithNotes<Reply>>& keys) {
+  keys.flatten(&WithNotes<Reply>::reply).flatten(&WithNotes<Reply>::notes);
+}
+
 // The guests that run on a host without being protected: its maintenance does not migrate them.
 struct LeftBehind {
   std::optional<std::vector<std::string>> names;  // nullopt: that host could not be asked
@@ -155,10 +177,9 @@ struct LeftBehind {
     return "\nnot protected, so left running on it: " + printable(joined(*names, ", ")) +
            "; protect them, and they leave too, or shut them down";
   }
-  json::value added_to(json::value result) const {
-    if (auto* object = result.if_object())
-      (*object)["left_behind"] = names ? json::value_from(*names) : json::value(nullptr);
-    return result;
+  json::value added_to(const json::value& result,
+                       const std::optional<api::Warning>& admission = {}) const {
+    return mapping::overlaid(result.as_object(), MaintenanceNotes{names, admission});
   }
 };
 
@@ -200,10 +221,8 @@ int wait_until_left(const WordOptions& options, const std::string& host, const a
                                LeftBehind(options.socket, host).text());
     if (left.go.empty()) {
       const LeftBehind behind(options.socket, host);
-      auto shown = behind.added_to(answer.result);
-      if (begun.admission) shown.as_object()["admission"] = mapping::write(begun.admission);
       if (options.as_json)
-        std::cout << shown << "\n";
+        std::cout << behind.added_to(answer.result, begun.admission) << "\n";
       else
         std::cout << "host " << host << " is in maintenance, and no guest of Wardom's runs on it"
                   << managed << behind.text() << "\n";
@@ -268,7 +287,8 @@ void add_maintenance(CLI::App& host, const std::shared_ptr<WordOptions>& options
   auto* command = host.add_subcommand(
       "maintenance",
       "Migrate a host's guests away and give it no new ones; or end that");
-  add_json_flag(*command, options->as_json);
+  add_json_flag<WithNotes<api::HostDetails>, api::HostDetails, WithNotes<api::Done>, api::Done>(
+      *command, options->as_json);
   command->add_option("on|off", options->change)
       ->required()
       ->check(CLI::IsMember({"on", "off"}));
@@ -282,24 +302,30 @@ void add_maintenance(CLI::App& host, const std::shared_ptr<WordOptions>& options
   command->callback([options] { options->exit_code = maintain(*options); });
 }
 
+template <class Output = api::Done>
+CLI::App* add_about_host(CLI::App& host, WordOptions& options, const char* name, const char* help) {
+  auto* command = host.add_subcommand(name, help);
+  add_json_flag<Output>(*command, options.as_json);
+  command->add_option("HOST", options.host, "Its name in wardom.toml")->required();
+  return command;
+}
+
 void add_hosts(CLI::App& host, const std::shared_ptr<WordOptions>& options) {
-  const auto add = [&](const char* name, const char* help, bool named) {
-    auto* command = host.add_subcommand(name, help);
-    add_json_flag(*command, options->as_json);
-    if (named) command->add_option("HOST", options->host, "Its name in wardom.toml")->required();
-    return command;
-  };
-  add("list", "Every host of the domain", false)->callback([options] {
+  auto* list = host.add_subcommand("list", "Every host of the domain");
+  add_json_flag<api::ListHosts::Reply>(*list, options->as_json);
+  list->callback([options] {
     options->exit_code =
-        show(options->socket, options->as_json, {{"do", "host-list"}}, print_hosts);
+        show_view<api::ListHosts>(options->socket, options->as_json, {}, print_hosts);
   });
-  add("show", "One host, its guests, and what is missing for a proof of its death", true)
+  add_about_host<api::HostDetails>(
+      host, *options, "show", "One host, its guests, and what is missing for a proof of its death")
       ->callback([options] {
-        options->exit_code = show(options->socket, options->as_json,
-                                  {{"do", "host-show"}, {"host", options->host}}, print_details);
+        options->exit_code = show_view<api::ShowHost>(options->socket, options->as_json,
+                                                      {options->host}, print_details);
       });
-  auto* dead = add("confirm-dead",
-                   "Confirm that a host is switched off, so that its guests start elsewhere", true);
+  auto* dead =
+      add_about_host(host, *options, "confirm-dead",
+                     "Confirm that a host is switched off, so that its guests start elsewhere");
   dead->add_option("--yes-i-saw-it-off", options->seen_off,
                    "The incarnation that was seen off, as `host show` prints it; instead of the "
                    "typed confirmation");
@@ -307,12 +333,14 @@ void add_hosts(CLI::App& host, const std::shared_ptr<WordOptions>& options) {
                  "While hosts lack the state volume: you keep this host off until it is back, "
                  "which stops their countdown");
   dead->callback([options] { options->exit_code = confirm_dead(*options); });
-  add("clear", "Clear a repaired host's health findings and end its probation", true)
+  add_about_host(host, *options, "clear",
+                 "Clear a repaired host's health findings and end its probation")
       ->callback([options] {
         options->exit_code =
             say<api::ClearHealth>(*options, {options->host}, options->host + " is cleared");
       });
-  add("trust-bmc", "Trust a BMC again after it reported a wrong power state", true)
+  add_about_host(host, *options, "trust-bmc",
+                 "Trust a BMC again after it reported a wrong power state")
       ->callback([options] {
         options->exit_code = say<api::TrustBmc>(
             *options, {options->host},
@@ -332,7 +360,7 @@ void add_operator_commands(CLI::App& app, const std::string& socket, int& exit_c
   add_maintenance(*host, options);
   const auto add = [&](const char* name, const char* help) {
     auto* command = app.add_subcommand(name, help);
-    add_json_flag(*command, options->as_json);
+    add_json_flag<api::Done>(*command, options->as_json);
     return command;
   };
   add("arm", "Resume fencing and recovery in the domain")->callback([options] {

@@ -92,18 +92,26 @@ Result<const OutletSet*> chosen_set(const OutletOptions& options, const HostConf
   return open != sets.end() ? &*open : &sets.front();
 }
 
+BOOST_DEFINE_ENUM_CLASS(ConfirmedBy, word, off_test)
+struct ConfirmedOutlets {
+  std::string host{};
+  std::string outlets{};
+  std::string digest{};
+  ConfirmedBy by{};
+  std::string file{};
+  bool file_changed{false};
+  std::int64_t unconfirmed_sets{0};
+};
+BOOST_DESCRIBE_STRUCT(ConfirmedOutlets, (),
+                      (host, outlets, digest, by, file, file_changed, unconfirmed_sets))
+
 void print_confirmed(const OutletOptions& options, const HostConfig& host, const OutletSet& set) {
   const auto open = std::ranges::count_if(
       host.outlets, [&](const OutletSet& one) { return !one.confirmed && &one != &set; });
   if (options.as_json) {
-    std::cout << boost::json::object{{"host", host.name},
-                                     {"outlets", set.name},
-                                     {"digest", set.digest},
-                                     {"by", options.tests ? "off-test" : "word"},
-                                     {"file", options.file},
-                                     {"file_changed", !set.confirmed},
-                                     {"unconfirmed_sets", open}}
-              << "\n";
+    const auto by = options.tests ? ConfirmedBy::off_test : ConfirmedBy::word;
+    print_json(mapping::write(
+        ConfirmedOutlets{host.name, set.name, set.digest, by, options.file, !set.confirmed, open}));
     return;
   }
   std::cout << "outlets " << set.name << " of " << host.name << " are confirmed in " << options.file
@@ -150,7 +158,7 @@ void add_outlet_commands(CLI::App& host, const std::string& socket, int& exit_co
   const auto add = [&](bool tests, const char* name, const char* help, const char* yes) {
     const auto options = std::make_shared<OutletOptions>(OutletOptions{socket, tests});
     auto* command = host.add_subcommand(name, help);
-    add_json_flag(*command, options->as_json);
+    add_json_flag<ConfirmedOutlets>(*command, options->as_json);
     command->add_option("HOST", options->host, "Its name in wardom.toml")->required();
     command
         ->add_option("--set", options->set,

@@ -9,6 +9,7 @@
 
 #include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/command.hpp"
+#include "libha/admin/push/report.hpp"
 #include "libha/admin/push/session.hpp"
 #include "libha/admin/push/step.hpp"
 #include "libha/admin/remote/flags.hpp"
@@ -42,7 +43,7 @@ void add_push_commands(CLI::App& config, int& exit_code) {
   auto* command = config.add_subcommand(
       "push", "Copy the file to all hosts over ssh, and restart Wardom on one after the other");
   command->add_option("FILE", options->file, "The new wardom.toml")->capture_default_str();
-  add_json_flag(*command, options->as_json);
+  add_json_flag<push::Report>(*command, options->as_json);
   command->add_flag("--dry-run", options->dry_run, "Check it on all hosts, show the plan, and end");
   command->add_flag("--yes", options->yes, "Do not ask");
   command->add_option("--skip", options->skip, "Leave out hosts that are down: HOST[,HOST...]")

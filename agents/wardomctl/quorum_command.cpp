@@ -2,7 +2,6 @@
 
 #include <unistd.h>
 
-#include <boost/json.hpp>
 #include <iostream>
 #include <memory>
 
@@ -10,15 +9,25 @@
 #include "agents/wardomctl/command.hpp"
 #include "libha/base/proc/child.hpp"
 
+namespace wardom::corosync_conf {
+BOOST_DESCRIBE_STRUCT(DeviceSection, (), (model, timeout_ms, sync_timeout_ms, votes))
+}  // namespace wardom::corosync_conf
+
 namespace wardom::ctl {
 namespace {
 
-namespace json = boost::json;
 using corosync_conf::DeviceSection;
 
 constexpr int kWaitMostSeconds = 600;
 
 // --- this host's file alone: needs no daemon
+
+struct QuorumFileChange {
+  std::string file{};
+  bool changed{false};
+  std::optional<std::string> backup{};
+};
+BOOST_DESCRIBE_STRUCT(QuorumFileChange, (), (file, changed, backup))
 
 int change(const QuorumOptions& options, const corosync_conf::Wish& wish) {
   const auto plan = corosync_conf::plan(options.file, wish);
@@ -27,7 +36,7 @@ int change(const QuorumOptions& options, const corosync_conf::Wish& wish) {
     std::cout << plan.value().after;
     return kDone;
   }
-  std::string backup;
+  std::optional<std::string> backup;
   const bool changes = plan.value().changes();
   if (changes) {
     const auto done = corosync_conf::carry_out(plan.value());
@@ -35,12 +44,9 @@ int change(const QuorumOptions& options, const corosync_conf::Wish& wish) {
     backup = done.value();
   }
   if (options.as_json)
-    std::cout << json::object{{"file", options.file},
-                              {"changed", changes},
-                              {"backup", changes ? json::value(backup) : json::value()}}
-              << "\n";
+    print_json(mapping::write(QuorumFileChange{options.file, changes, backup}));
   else if (changes)
-    std::cout << options.file << ": changed; as it was: " << backup << "\n"
+    std::cout << options.file << ": changed; as it was: " << *backup << "\n"
               << "The same on every host first; then, once, on one of them: corosync-cfgtool -R\n";
   else
     std::cout << options.file << ": nothing to change\n";
@@ -68,17 +74,6 @@ std::string times_text(const DeviceSection& device) {
          value(device.sync_timeout_ms, "30000 ms");
 }
 
-json::value to_json(const std::optional<DeviceSection>& device) {
-  if (!device) return nullptr;
-  const auto number = [](const std::optional<unsigned>& ms) {
-    return ms ? json::value(*ms) : json::value();
-  };
-  return json::object{{"model", device->model},
-                      {"timeout_ms", number(device->timeout_ms)},
-                      {"sync_timeout_ms", number(device->sync_timeout_ms)},
-                      {"votes", device->votes ? json::value(*device->votes) : json::value()}};
-}
-
 int show_here(const QuorumOptions& options) {
   const auto text = corosync_conf::read_text(options.file);
   if (!text) return fail(kFailed, text.error().message);
@@ -86,7 +81,7 @@ int show_here(const QuorumOptions& options) {
   if (!found) return fail(kFailed, options.file + ": " + found.error().message);
   const auto& device = found.value();
   if (options.as_json) {
-    std::cout << to_json(device) << "\n";
+    print_json(mapping::write(device));
     return kDone;
   }
   std::cout << options.file << ": ";
@@ -154,7 +149,10 @@ void add_quorum_commands(CLI::App& app, const std::string& socket, int& exit_cod
                                 "This host's file alone; needs no wardomd");
     auto* file = made->add_option("--file", options->file, "The same for another file")
                      ->capture_default_str();
-    add_json_flag(*made, options->as_json);
+    if (made->get_name() == "status")
+      add_json_flag<api::DeviceRound, std::optional<DeviceSection>>(*made, options->as_json);
+    else
+      add_json_flag<QuorumChange, QuorumFileChange>(*made, options->as_json);
     made->callback([options, made, file, run, &exit_code] {
       options->one_file = file->count() > 0;
       const bool direct = made->get_name() != "status" && (options->one_file || options->this_host);

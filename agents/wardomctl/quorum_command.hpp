@@ -3,6 +3,7 @@
 #pragma once
 
 #include <CLI/CLI.hpp>
+#include <boost/describe/class.hpp>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,19 @@ struct QuorumOptions {
 
   bool alone() const { return one_file || this_host || print; }
 };
+
+struct QuorumHostChange {
+  std::string name{};
+  bool left_out{false};
+  bool changed{false};
+};
+BOOST_DESCRIBE_STRUCT(QuorumHostChange, (), (name, left_out, changed))
+
+struct QuorumChange {
+  std::vector<QuorumHostChange> hosts{};
+  bool in_force{false};
+};
+BOOST_DESCRIBE_STRUCT(QuorumChange, (), (hosts, in_force))
 
 // On all hosts, by their wardomds. Return the exit code.
 int change_quorum_on_all(const QuorumOptions& options, const corosync_conf::Wish& wish);

@@ -9,6 +9,7 @@
 #include "agents/wardomctl/command.hpp"
 #include "libha/admin/remote/flags.hpp"
 #include "libha/admin/setup/host/agent.hpp"
+#include "libha/admin/setup/report.hpp"
 #include "libha/admin/setup/run.hpp"
 
 namespace wardom::ctl {
@@ -70,7 +71,7 @@ void add_setup_commands(CLI::App& app, int& exit_code) {
   auto* command = app.add_subcommand("setup",
                                      "Set Wardom up on all hosts of corosync.conf; asks for the "
                                      "rest, and `?` explains a question");
-  add_json_flag(*command, options->as_json);
+  add_json_flag<setup::Report>(*command, options->as_json);
   command->add_flag("--dry-run", options->dry_run, "Show the plan and the file; change nothing");
   command->add_flag("--yes", options->yes, "Ask nothing, and carry the plan out");
   add_setup_answers(*command, *options);

@@ -45,6 +45,8 @@ struct DeviceOfHost {
   std::optional<std::string> digest{};
   std::optional<std::string> pass{};
   std::optional<std::string> text{};
+
+  [[nodiscard]] bool answers() const { return heard == HeardInRound::answer; }
 };
 BOOST_DESCRIBE_STRUCT(DeviceOfHost, (),
                       (name, heard, ok, device, changes, in_force, digest, pass, text))

@@ -4,7 +4,6 @@
 #include <boost/json.hpp>
 
 #include "libha/base/input/text.hpp"
-#include "libha/base/json/lookup.hpp"
 
 namespace wardom::doctor {
 namespace {
@@ -73,16 +72,9 @@ std::string paragraph(const std::string& text) {
   return lines + "\n";
 }
 
-boost::json::array findings_json(const CheckResult& result) {
-  boost::json::array findings;
-  for (const auto& one : result.findings)
-    findings.push_back(
-        {{"severity", to_text(one.severity)},
-         {"where",
-          one.where.empty() ? boost::json::value() : boost::json::value(input::as_utf8(one.where))},
-         {"what", input::as_utf8(one.what)},
-         {"do", input::as_utf8(one.remedy)},
-         {"id", one.id.empty() ? boost::json::value() : boost::json::value(one.id)}});
+std::vector<Finding> in_utf8(std::vector<Finding> findings) {
+  for (auto& one : findings)
+    for (auto* text : {&one.where, &one.what, &one.remedy}) *text = input::as_utf8(*text);
   return findings;
 }
 
@@ -119,35 +111,31 @@ std::string print_remedies(const Results& results, const Paint& paint) {
          std::to_string(total(Outcome::ok)) + " ok\n";
 }
 
-boost::json::object to_json(const std::string& host, const Results& results) {
-  boost::json::array checks;
+Report report_of(const std::string& host, const Results& results) {
+  Report report{host, has_passed(results)};
   for (const auto& [check, result] : results)
-    checks.push_back({{"check", check},
-                      {"outcome", to_text(result.outcome())},
-                      {"summary", input::as_utf8(headline(result, std::string::npos))},
-                      {"findings", findings_json(result)}});
-  return {{"host", host.empty() ? boost::json::value() : boost::json::value(host)},
-          {"passed", has_passed(results)},
-          {"checks", checks}};
+    report.checks.push_back({check, result.outcome(),
+                             input::as_utf8(headline(result, std::string::npos)),
+                             in_utf8(result.findings)});
+  return report;
 }
 
+Result<Report> read_report(const boost::json::value& printed) {
+  auto report = mapping::read<Report>(printed);
+  if (!report) return failure("in the report of `wardomctl doctor`, " + report.error().message);
+  return report;
+}
+
+BOOST_DESCRIBE_STRUCT(CheckResult, (), (summary, skipped, findings))
+
 std::string serialize_result(const CheckResult& result) {
-  return boost::json::serialize(boost::json::object{{"summary", input::as_utf8(result.summary)},
-                                                    {"skipped", result.skipped},
-                                                    {"findings", findings_json(result)}});
+  return boost::json::serialize(mapping::write(
+      CheckResult{input::as_utf8(result.summary), result.skipped, in_utf8(result.findings)}));
 }
 
 CheckResult parse_result(const std::string& serialized) {
-  const auto value = boost::json::parse(serialized);
-  CheckResult result{std::string(value.at("summary").as_string()), value.at("skipped").as_bool()};
-  for (const auto& one : value.at("findings").as_array()) {
-    const auto* where = one.at("where").if_string();
-    result.findings.push_back(
-        {one.at("severity").as_string() == "warning" ? Outcome::warning : Outcome::failed,
-         where == nullptr ? "" : std::string(*where), std::string(one.at("what").as_string()),
-         std::string(one.at("do").as_string()), json_lookup::text_at(one, "/id")});
-  }
-  return result;
+  return mapping::if_read(mapping::parse<CheckResult>(serialized))
+      .value_or(failed("", "the check's result cannot be read", "try again"));
 }
 
 }  // namespace wardom::doctor

@@ -1,25 +1,14 @@
 #include "libha/admin/doctor/result.hpp"
 
 #include <algorithm>
+#include <boost/describe/enum_to_string.hpp>
 #include <utility>
 
 #include "libha/base/text/join.hpp"
 
 namespace wardom::doctor {
 
-const char* to_text(Outcome outcome) {
-  switch (outcome) {
-    case Outcome::ok:
-      return "ok";
-    case Outcome::skipped:
-      return "skipped";
-    case Outcome::warning:
-      return "warning";
-    case Outcome::failed:
-      break;
-  }
-  return "failed";
-}
+const char* to_text(Outcome outcome) { return boost::describe::enum_to_string(outcome, "?"); }
 
 void CheckResult::fail(std::string where, std::string what, std::string remedy,
                        core::ProblemId id) {

@@ -1,6 +1,7 @@
 // What one check of `wardomctl doctor` comes to.
 #pragma once
 
+#include <boost/describe/enum.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -12,6 +13,7 @@ namespace wardom::doctor {
 
 // From the best to the worst.
 enum class Outcome : std::uint8_t { ok, skipped, warning, failed };
+BOOST_DESCRIBE_ENUM(Outcome, ok, skipped, warning, failed)
 const char* to_text(Outcome outcome);
 
 struct Finding {

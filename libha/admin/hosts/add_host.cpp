@@ -3,20 +3,18 @@
 #include <boost/outcome/try.hpp>
 #include <utility>
 
+#include "libha/admin/doctor/report.hpp"
 #include "libha/admin/hosts/membership.hpp"
 #include "libha/admin/hosts/ring_file.hpp"
 #include "libha/admin/setup/host/facts.hpp"
 #include "libha/admin/setup/ssh_hosts.hpp"
 #include "libha/base/input/toml_source.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/config/values.hpp"
 
 namespace wardom::host_admin {
 namespace {
 
 using boost::json::value_from;
-using json_lookup::list_at;
-using json_lookup::text_at;
 
 class Addition {
  public:
@@ -54,12 +52,12 @@ class Addition {
       BOOST_OUTCOME_TRY(domain_.run(host_, {"systemctl", "enable", "--now", "pacemaker"}));
     }
     tell("5/5 running `wardomctl doctor` on " + host_.name);
-    BOOST_OUTCOME_TRY(const auto report, ask<Json>(host_, "doctor", nullptr));
-    for (const auto& check : list_at(report, "/checks"))
-      for (const auto& finding : list_at(check, "/findings"))
-        if (text_at(finding, "/severity") == "failed" || text_at(check, "/check") == "watchdog")
-          result_.notes.push_back("its doctor finds: " + text_at(finding, "/what") + "; " +
-                                  text_at(finding, "/do"));
+    BOOST_OUTCOME_TRY(const auto said, ask<Json>(host_, "doctor", nullptr));
+    BOOST_OUTCOME_TRY(const auto report, or_failure(doctor::read_report(said)));
+    for (const auto& check : report.checks)
+      for (const auto& finding : check.findings)
+        if (finding.severity == doctor::Outcome::failed || check.check == "watchdog")
+          result_.notes.push_back("its doctor finds: " + finding.what + "; " + finding.remedy);
     BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
     if (status.state_of(host_.name) == api::HostState::maintenance)
       result_.notes.push_back("it is still in maintenance; run `wardomctl host maintenance off " +

@@ -9,11 +9,16 @@
 #include "libha/admin/remote/failure.hpp"
 #include "libha/admin/remote/request.hpp"
 #include "libha/base/input/text.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/base/text/join.hpp"
 
 namespace wardom::host_admin {
 namespace {
+
+// Of `ceph health --format json`.
+struct CephHealth {
+  boost::json::object checks;  // that fail, by name
+};
+BOOST_DESCRIBE_STRUCT(CephHealth, (), (checks))
 
 // The ids of the resources that run a guest on the host. Pacemaker's node id is Corosync's.
 Outcome<std::vector<std::string>> guest_resources(LocalDomain& domain, const HostConfig& host) {
@@ -81,11 +86,11 @@ Outcome<std::string> why_ceph_needs(LocalDomain& domain, const HostConfig& host)
     BOOST_OUTCOME_TRY(const auto ran,
                       domain.attempt(host, {"sh", "-c", R"(timeout 60 ceph "$@" || exit 1)", "sh",
                                             "--id", user, "health", "--format", "json"}));
-    const auto health = remote::parse_message(ran.out);
+    const auto health = mapping::read<CephHealth>(remote::parse_message(ran.out));
     said = ran.err;
-    if (!json_lookup::value_at(health, "/checks").is_object()) continue;
+    if (!health) continue;
     for (const std::string check : {"MON_DOWN", "OSD_DOWN", "PG_AVAILABILITY", "PG_DEGRADED"})
-      if (health.at("checks").get_object().contains(check))
+      if (health.value().checks.contains(check))
         return "Ceph cannot spare it, since it reports " + check + "; see `ceph health detail`";
     return std::string();
   }

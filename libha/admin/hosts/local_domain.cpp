@@ -64,7 +64,7 @@ Outcome<const HostConfig*> LocalDomain::member(const std::string& name) const {
 }
 
 Outcome<Json> LocalDomain::ask(boost::json::object request, Duration within) {
-  request["by"] = ctl::who();
+  request = api::with_envelope(std::move(request), {.by = ctl::who()});
   for (const auto until = std::chrono::steady_clock::now() + within;;
        std::this_thread::sleep_for(kPollPause)) {
     auto answer = control::ask(control::kDefaultSocket, request, ctl::kProtectPatience);
@@ -94,8 +94,8 @@ Outcome<void> LocalDomain::lock() {
   for (const auto* host : members()) {
     if (host == self_ || api::is_down(now.state_of(host->name))) continue;
     const auto other = setup::call_host(transport_, remote(*host), {0, "other-run"});
-    if (const auto said = other ? text_at(other.value(), "") : ""; !said.empty())
-      return stop(kRefused, said);
+    const auto* said = other ? other.value().if_string() : nullptr;
+    if (said != nullptr && !said->empty()) return stop(kRefused, std::string(*said));
   }
   return success();
 }

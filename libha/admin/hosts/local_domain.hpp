@@ -64,8 +64,6 @@ class LocalDomain {
 
   static constexpr Duration kRestartTime = std::chrono::seconds{30};
   // Waits some seconds for a wardomd that restarts.
-  [[nodiscard]] static Outcome<Json> ask(boost::json::object request,
-                                         Duration within = kRestartTime);
   template <class Command>
   [[nodiscard]] static Outcome<typename Command::Reply> call(
       const typename Command::Request& request, Duration within = kRestartTime) {
@@ -105,6 +103,8 @@ class LocalDomain {
   [[nodiscard]] static Outcome<void> check_room(const HostConfig& host);
 
  private:
+  [[nodiscard]] static Outcome<Json> ask(boost::json::object request, Duration within);
+
   std::string command_;
   proc::Descriptor lock_;
   std::string text_;

@@ -1,7 +1,6 @@
 #include "libha/admin/hosts/shutdown.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <boost/outcome/try.hpp>
 #include <map>
 #include <optional>
@@ -9,7 +8,7 @@
 #include <thread>
 #include <utility>
 
-#include "libha/base/json/lookup.hpp"
+#include "libha/api/rules.hpp"
 #include "libha/control/client/client.hpp"
 
 namespace wardom::host_admin {
@@ -30,18 +29,22 @@ std::optional<typename Command::Reply> view_once() {
   return control::call<Command>(control::kDefaultSocket, {}, ctl::kAskPatience).reply;
 }
 
+// Those of a guest's rules that order the stops.
+struct OrderRules {
+  std::int64_t priority{0};
+  std::vector<std::string> after{};
+};
+BOOST_DESCRIBE_STRUCT(OrderRules, (), (priority, after))
+void json_keys(mapping::Keys<OrderRules>& keys) { keys.may_lack().tolerate_wrong_values(); }
+
 Outcome<std::vector<StoppedGuest>> running_guests() {
-  using json_lookup::text_at;
   BOOST_OUTCOME_TRY(const auto exported,
-                    LocalDomain::ask({{"do", "guest-export"}}, kDaemonAnswersWithin));
+                    LocalDomain::call<api::ExportRules>({}, kDaemonAnswersWithin));
   std::vector<StoppedGuest> guests;
-  for (const auto& one : json_lookup::list_at(exported, "/guests")) {
-    if (text_at(one, "/manager") != "wardom" || text_at(one, "/wanted") != "running") continue;
-    auto& guest = guests.emplace_back(StoppedGuest{text_at(one, "/name"), text_at(one, "/uuid")});
-    if (const auto* priority = json_lookup::value_at(one, "/rules/priority").if_int64())
-      guest.priority = *priority;
-    for (const auto& other : json_lookup::list_at(one, "/rules/after"))
-      guest.after.emplace_back(other.as_string());
+  for (const auto& one : exported.guests) {
+    if (one.manager != Manager::wardom || one.wanted != Wanted::running) continue;
+    BOOST_OUTCOME_TRY(const auto rules, or_failure(mapping::read<OrderRules>(one.rules)));
+    guests.push_back({one.name, one.uuid, rules.priority, rules.after});
   }
   return guests;
 }

@@ -5,20 +5,17 @@
 #include <map>
 #include <utility>
 
+#include "libha/admin/doctor/report.hpp"
 #include "libha/admin/hosts/leave_checks.hpp"
 #include "libha/admin/push/local_host.hpp"
 #include "libha/admin/remote/failure.hpp"
 #include "libha/admin/remote/request.hpp"
 #include "libha/base/input/text.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/core/base/ocf_boolean.hpp"
 #include "libha/core/model/problem.hpp"
 
 namespace wardom::host_admin {
 namespace {
-
-using json_lookup::list_at;
-using json_lookup::text_at;
 
 constexpr Duration kCalmWithin = std::chrono::minutes{10};
 constexpr Duration kHealthyWithin = std::chrono::minutes{5};
@@ -339,23 +336,23 @@ class Update {
     BOOST_OUTCOME_TRY(const auto ran,
                       domain_.attempt(host, {"wardomctl", "doctor", "--json", "--timeout", "45"},
                                       std::chrono::minutes{10}));
-    const auto report = remote::parse_message(ran.out);
-    if (!report.is_object())
+    const auto said = remote::parse_message(ran.out);
+    if (!said.is_object())
       return stop(kFailed, "`wardomctl doctor` gives no report: " + remote::last_words(ran.err));
+    BOOST_OUTCOME_TRY(const auto report, or_failure(doctor::read_report(said)));
     BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
     std::map<std::string, std::string> faults;
-    for (const auto& check : list_at(report, "/checks"))
-      for (const auto& finding : list_at(check, "/findings")) {
-        const auto where = text_at(finding, "/where");
+    for (const auto& check : report.checks)
+      for (const auto& finding : check.findings) {
+        const auto& where = finding.where;
         const auto* about = domain_.config().find_host(where);
         // What happens to another host is for Bystanders.
-        if (text_at(finding, "/severity") != "failed" ||
+        if (finding.severity != doctor::Outcome::failed ||
             (about != nullptr && about != &host &&
-             (!text_at(finding, "/id").empty() || api::is_down(status.state_of(where)))))
+             (!finding.id.empty() || api::is_down(status.state_of(where)))))
           continue;
-        faults[text_at(check, "/check") + " " + text_at(finding, "/id") + " " + where] =
-            (where.empty() ? "" : where + ": ") + text_at(finding, "/what") + "; " +
-            text_at(finding, "/do");
+        faults[check.check + " " + finding.id + " " + where] =
+            (where.empty() ? "" : where + ": ") + finding.what + "; " + finding.remedy;
       }
     return faults;
   }

@@ -4,15 +4,10 @@
 #include <array>
 #include <initializer_list>
 
-#include "libha/base/json/lookup.hpp"
-
 namespace wardom::push {
 namespace {
 
 using api::Status;
-using json_lookup::list_at;
-using json_lookup::text_at;
-using json_lookup::value_at;
 
 // A recovery whose decider died may never be marked as finished. Its guests' states still count.
 constexpr double kRecoveryLastsS = 300;
@@ -73,20 +68,18 @@ std::string why_guests_unsettled(const DomainState& state) {
   const auto& status = state.status;
   const double lasts_s =
       status.profile.d_s.value_or(0) + status.profile.l_late_s.value_or(0) + kRecoveryLastsS;
-  for (const auto& recovery : list_at(state.recoveries, "")) {
-    const auto* first_sign = value_at(recovery, "/first_sign").if_int64();
-    if (value_at(recovery, "/finished") != true && first_sign != nullptr &&
-        static_cast<double>(status.now_ms.ms - *first_sign) < 1000 * lasts_s)
-      return "the recovery of host " + text_at(recovery, "/host") + " is under way";
-  }
+  for (const auto& recovery : state.recoveries)
+    if (!recovery.finished &&
+        static_cast<double>(status.now_ms.ms - recovery.first_sign.ms) < 1000 * lasts_s)
+      return "the recovery of host " + recovery.host.value_or("") + " is under way";
   for (const auto& guest : status.guests)
     if (std::ranges::count(std::array{assigned, claimed, starting, yielding}, guest.state) != 0)
       return "guest " + guest.name + " is " + api::word_of(guest.state);
-  for (const auto& migration : list_at(state.migrations, "/migrations")) {
-    const auto stage = text_at(migration, "/state");
-    if ((stage == "checking" || stage == "queued" || stage == "running" || stage == "verifying") &&
-        (text_at(migration, "/from") == status.self || text_at(migration, "/to") == status.self))
-      return "the migration of guest " + text_at(migration, "/guest") + " is " + stage;
+  for (const auto& migration : state.migrations.migrations) {
+    const auto& record = migration.record;
+    if (!history::has_ended(record.state) &&
+        (record.from == status.self || record.to == status.self))
+      return "the migration of guest " + record.name + " is " + mapping::word_of(record.state);
   }
   return {};
 }

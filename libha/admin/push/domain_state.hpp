@@ -1,7 +1,6 @@
 // Judges by a host's own wardomd whether that host may restart now, and whether it is back. Pure.
 #pragma once
 
-#include <boost/json/value.hpp>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -9,7 +8,9 @@
 #include <vector>
 
 #include "libha/admin/push/messages.hpp"
+#include "libha/api/migrations.hpp"
 #include "libha/api/status.hpp"
+#include "libha/api/timeline.hpp"
 #include "libha/config/config.hpp"
 #include "libha/core/base/time.hpp"
 
@@ -19,8 +20,8 @@ namespace wardom::push {
 struct DomainState {
   api::Status status;
   api::HostHere here{};
-  boost::json::value recoveries{};  // timeline-list
-  boost::json::value migrations{};  // migration-list
+  std::vector<api::ListedRecovery> recoveries{};
+  api::MigrationList migrations{};
 };
 
 // Left, proved dead, or never heard.

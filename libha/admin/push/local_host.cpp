@@ -12,18 +12,8 @@
 #include "libha/admin/doctor/probes.hpp"
 #include "libha/admin/remote/failure.hpp"
 #include "libha/base/proc/child.hpp"
-#include "libha/core/base/exit_codes.hpp"
 
 namespace wardom::push {
-namespace {
-
-Result<boost::json::value> result_of(const char* command) {
-  auto answer = control::ask(control::kDefaultSocket, {{"do", command}}, kAnswerTimeout);
-  if (answer.exit_code != kDone) return failure(answer.error);
-  return std::move(answer.result);
-}
-
-}  // namespace
 
 std::optional<std::string> content_of(const std::string& path) {
   auto text = read_config_file(path);
@@ -92,8 +82,8 @@ bool daemon_listens() {
 Result<DomainState> read_domain_state(bool with_activity) {
   DomainState state;
   if (with_activity) {
-    BOOST_OUTCOME_TRY(state.migrations, result_of("migration-list"));
-    BOOST_OUTCOME_TRY(state.recoveries, result_of("timeline-list"));
+    BOOST_OUTCOME_TRY(state.migrations, ask_daemon<api::ListMigrations>());
+    BOOST_OUTCOME_TRY(state.recoveries, ask_daemon<api::ListRecoveries>());
   }
   BOOST_OUTCOME_TRY(state.here, ask_daemon<api::GetHostHere>());
   // The status last: it is the newest when a restart is decided by it.

@@ -1,7 +1,6 @@
 #include "libha/admin/push/report.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <map>
 #include <sstream>
 #include <utility>
@@ -47,27 +46,26 @@ auto differences_of(const std::vector<PushedHost>& hosts) {
   return grouped(hosts, [](const PushedHost& host) { return Texts{host.plan.difference}; });
 }
 
-// The word of --json, and the words for people.
-std::pair<const char*, const char*> words_for(HostState state) {
+const char* words_for(HostState state) {
   switch (state) {
     case HostState::pending:
-      return {"pending", "left to do"};
+      return "left to do";
     case HostState::unchanged:
-      return {"unchanged", "had it already"};
+      return "had it already";
     case HostState::skipped:
-      return {"skipped", "skipped"};
+      return "skipped";
     case HostState::unreachable:
-      return {"unreachable", "unreachable"};
+      return "unreachable";
     case HostState::done:
-      return {"done", "done"};
+      return "done";
     case HostState::rolled_back:
-      return {"rolled-back", "back on the old file"};
+      return "back on the old file";
     case HostState::failed:
-      return {"failed", "FAILED"};
+      return "FAILED";
     case HostState::unknown:
       break;
   }
-  return {"unknown", "not known, may still complete"};
+  return "not known, may still complete";
 }
 
 }  // namespace
@@ -129,28 +127,19 @@ std::string plan_text(const std::vector<PushedHost>& hosts, const Paint& paint) 
 std::string states_text(const std::vector<PushedHost>& hosts) {
   std::string out;
   for (const auto& [state, names] :
-       grouped(hosts, [](const PushedHost& host) { return Texts{words_for(host.state).second}; }))
+       grouped(hosts, [](const PushedHost& host) { return Texts{words_for(host.state)}; }))
     out.append(state).append(": ").append(brief(names)).append("\n");
   return out;
 }
 
-boost::json::object hosts_json(const std::vector<PushedHost>& hosts, const Config& config) {
-  namespace json = boost::json;
-  json::array differences;
+Report report_of(const std::vector<PushedHost>& hosts, const Config& config) {
+  Report report{.notes = notes_of(hosts)};
   for (const auto& [difference, names] : differences_of(hosts))
-    differences.push_back(json::object{{"hosts", json::value_from(names)}, {"diff", difference}});
-  json::array rows;
+    report.differences.push_back({names, difference});
   for (const auto& host : hosts)
-    rows.push_back(
-        json::object{{"name", host.config->name},
-                     {"domain", config.find_domain(host.config->domain)->name},
-                     {"state", words_for(host.state).first},
-                     {"writes", json::value_from(host.plan.writes)},
-                     {"restarts", json::value_from(host.plan.restarts)},
-                     {"error", host.error.empty() ? json::value() : json::value(host.error)}});
-  return {{"differences", std::move(differences)},
-          {"hosts", std::move(rows)},
-          {"notes", json::value_from(notes_of(hosts))}};
+    report.hosts.push_back({host.config->name, config.find_domain(host.config->domain)->name,
+                            host.state, host.plan.writes, host.plan.restarts, host.error});
+  return report;
 }
 
 }  // namespace wardom::push

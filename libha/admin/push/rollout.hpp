@@ -25,6 +25,8 @@ enum class HostState : std::uint8_t {
   failed,
   unknown,  // its answer was lost while it was being changed
 };
+BOOST_DESCRIBE_ENUM(HostState, pending, unchanged, skipped, unreachable, done, rolled_back, failed,
+                    unknown)
 
 struct PushedHost {
   const HostConfig* config;

@@ -56,14 +56,17 @@ class Session {
       : options_(options), fail_(fail), transport_(options.ssh) {}
 
   int run() {
-    if (::geteuid() != 0) return end(kRefused, "refused", {"only root can push; run it with sudo"});
-    if (const auto faults = read_input(); !faults.empty()) return end(kUsage, "invalid", faults);
+    if (::geteuid() != 0)
+      return end(kRefused, Ending::refused, {"only root can push; run it with sudo"});
+    if (const auto faults = read_input(); !faults.empty())
+      return end(kUsage, Ending::invalid, faults);
     if (!options_.dry_run && !options_.yes && !remote::at_terminal())
-      return end(kUsage, "invalid", {"there is no terminal to ask at; add --yes, or --dry-run"});
+      return end(kUsage, Ending::invalid,
+                 {"there is no terminal to ask at; add --yes, or --dry-run"});
     proc::Descriptor lock;
     if (!options_.dry_run) {
       auto taken = take_rollout_lock(RolloutLock::run, "push", payload_.by);
-      if (!taken) return end(kRefused, "refused", {taken.error().message});
+      if (!taken) return end(kRefused, Ending::refused, {taken.error().message});
       lock = std::move(taken).value();
     }
     const auto rollout = examined(connect());
@@ -72,20 +75,20 @@ class Session {
     say(differences_text(hosts_, options_.file, paint));
     if (const auto obstacles = obstacles_of(hosts_); !obstacles.empty())
       return any_host([](const PushedHost& host) { return !host.plan.faults.empty(); })
-                 ? end(kUsage, "invalid", obstacles)
-                 : end(kRefused, "refused", obstacles);
+                 ? end(kUsage, Ending::invalid, obstacles)
+                 : end(kRefused, Ending::refused, obstacles);
     say(plan_text(hosts_, paint));
     for (const auto& note : notes_of(hosts_)) say("note: " + note + "\n");
     if (!any_host([](const PushedHost& host) { return host.state == HostState::pending; })) {
       say(states_text(hosts_));
-      return end(kDone, "unchanged", {});
+      return end(kDone, Ending::unchanged, {});
     }
-    if (options_.dry_run) return end(kDone, "planned", {});
+    if (options_.dry_run) return end(kDone, Ending::planned, {});
     if (!options_.yes &&
         !remote::person_agrees(options_.risk_quorum
                                    ? "Pacemaker stops the guests of a host that loses quorum."
                                    : "Guests keep running."))
-      return end(kRefused, "refused", {"not confirmed"});
+      return end(kRefused, Ending::refused, {"not confirmed"});
     return carry_out(*rollout);
   }
 
@@ -208,12 +211,12 @@ class Session {
     const bool complete = rollout.carry_out(options_.wait);
     hosts_ = rollout.hosts();
     say(states_text(hosts_));
-    if (complete) return end(kDone, "done", {});
+    if (complete) return end(kDone, Ending::done, {});
     Errors errors;
     for (const auto& host : hosts_)
       if (!host.error.empty()) errors.push_back(printable(host.error));
     if (errors.empty()) errors.emplace_back("interrupted");
-    return end(kFailed, "stopped", errors);
+    return end(kFailed, Ending::stopped, errors);
   }
 
   // Only a host whose wardom.toml was replaced has the copy; this one need not be among them.
@@ -225,13 +228,13 @@ class Session {
     return {};
   }
 
-  int end(int code, const char* result, const Errors& errors) const {
+  int end(int code, Ending result, const Errors& errors) const {
     if (options_.as_json) {
-      auto all = hosts_json(hosts_, config_);
-      all["file"] = options_.file;
-      all["result"] = result;
-      all["errors"] = boost::json::value_from(errors);
-      std::cout << all << "\n";
+      auto report = report_of(hosts_, config_);
+      report.file = options_.file;
+      report.result = result;
+      report.errors = errors;
+      std::cout << mapping::write(report) << "\n";
     }
     for (std::size_t at = 0; at < std::min(errors.size(), kMaxPrintedErrors); ++at)
       fail_(code, errors[at]);

@@ -43,9 +43,9 @@ class DeviceChange {
     std::string list;
     bool away = false;
     for (const auto& row : rows) {
-      if (row.answers() ? row.ok : named(options_.without, row.name)) continue;
+      if (row.answers() ? row.ok == true : named(options_.without, row.name)) continue;
       away = away || !row.answers();
-      list += "\n  " + row.name + ": " + (row.answers() ? row.text : why_unheard(row));
+      list += "\n  " + row.name + ": " + (row.answers() ? row.text.value_or("") : why_unheard(row));
     }
     if (list.empty()) return {};
     if (away && !remove_) list += "\nA host may stay as it is for now: --without HOST";
@@ -72,7 +72,7 @@ class DeviceChange {
     if (auto found = obstacle_in(tried); found.code != kDone) return found;
     auto write = request();
     for (const auto& row : tried)
-      if (row.answers()) write.passes[row.name] = row.pass;
+      if (row.answers()) write.passes[row.name] = row.pass.value_or("");
     const auto wrote =
         control::call<api::WriteDevices>(options_.socket, write, kRoundPatience, ctl::who());
     written_ = written_ || wrote.exit_code != kRefused;
@@ -116,7 +116,7 @@ class DeviceChange {
       const auto missing =
           names(rows_of(answer.reply.value_or(api::DeviceRound{})), [&](const Row& row) {
             return !named(options_.without, row.name) &&
-                   (!row.answers() || row.in_force == remove_);
+                   (!row.answers() || row.in_force.value_or(false) == remove_);
           });
       if (answer.exit_code == kDone && missing.empty()) return {};
       if (Clock::now() >= until)
@@ -135,14 +135,11 @@ class DeviceChange {
 }  // namespace
 
 Rows rows_of(const api::DeviceRound& round) {
-  const auto number = [](const auto& ms) { return ms ? std::to_string(*ms) : ""; };
-  Rows rows;
-  for (const auto& host : round.hosts) {
-    const auto device = host.device.value_or(api::DeviceInFile{});
-    rows.push_back({printable(host.name), host.heard, host.ok == true, host.changes == true,
-                    host.in_force == true, printable(device.model), number(device.timeout_ms),
-                    number(device.sync_timeout_ms), host.digest.value_or(""),
-                    host.pass.value_or(""), printable(host.text.value_or(""))});
+  auto rows = round.hosts;
+  for (auto& row : rows) {
+    row.name = printable(row.name);
+    if (row.device) row.device->model = printable(row.device->model);
+    if (row.text) row.text = printable(*row.text);
   }
   return rows;
 }

@@ -14,24 +14,10 @@
 
 namespace wardom::quorum {
 
-// A host's answer in a round, fit for a terminal.
-struct Row {
-  std::string name;
-  api::HeardInRound heard{};
-  bool ok{false};
-  bool changes{false};
-  bool in_force{false};
-  std::string model;  // empty: no device
-  std::string timeout;
-  std::string sync_timeout;
-  std::string digest;
-  std::string pass;
-  std::string text;
-
-  [[nodiscard]] bool answers() const { return heard == api::HeardInRound::answer; }
-};
+using Row = api::DeviceOfHost;
 using Rows = std::vector<Row>;
 
+// Fit for a terminal.
 Rows rows_of(const api::DeviceRound& round);
 const char* why_unheard(const Row& row);
 

@@ -1,10 +1,9 @@
 #include "libha/admin/setup/conclusion.hpp"
 
 #include <algorithm>
-#include <boost/json/value_from.hpp>
 #include <tuple>
 
-#include "libha/base/json/lookup.hpp"
+#include "libha/admin/doctor/report.hpp"
 #include "libha/base/text/table.hpp"
 #include "libha/core/model/problem.hpp"
 
@@ -43,29 +42,25 @@ void add_finding(Finding finding, const std::string& host, Conclusion& conclusio
 
 Conclusion conclude(const Cluster& cluster, const Goal& goal, const Plan& plan,
                     const std::vector<Result<boost::json::value>>& reports) {
-  using json_lookup::list_at;
-  using json_lookup::text_at;
   const bool has_watchdog = check_config(goal.config_text).config.watchdog.device.has_value();
   Conclusion conclusion{{}, true, goal.pacemaker, plan.unmeasured};
   for (std::size_t at = 0; at < reports.size(); ++at) {
     const auto& host = cluster.members[at].name();
-    if (!reports[at]) {
-      add_finding({kFailedCheck,
-                   "doctor",
-                   {},
-                   "",
-                   reports[at].error().message,
-                   "run `wardomctl doctor` there"},
-                  host, conclusion);
+    const auto report =
+        reports[at] ? doctor::read_report(reports[at].value()) : reports[at].as_failure();
+    if (!report) {
+      add_finding(
+          {kFailedCheck, "doctor", {}, "", report.error().message, "run `wardomctl doctor` there"},
+          host, conclusion);
       continue;
     }
-    for (const auto& check : list_at(reports[at].value(), "/checks"))
-      for (const auto& one : list_at(check, "/findings")) {
-        Finding finding{text_at(one, "/severity"), text_at(check, "/check"), {},
-                        text_at(one, "/where"),    text_at(one, "/what"),    text_at(one, "/do")};
+    for (const auto& check : report.value().checks)
+      for (const auto& one : check.findings) {
+        Finding finding{
+            doctor::to_text(one.severity), check.check, {}, one.where, one.what, one.remedy};
         const bool is_unmeasured =
             std::ranges::count(plan.unmeasured, subject_of(finding, host, cluster)) > 0;
-        if (!is_expected(text_at(one, "/id"), has_watchdog, is_unmeasured))
+        if (!is_expected(one.id, has_watchdog, is_unmeasured))
           add_finding(std::move(finding), host, conclusion);
       }
   }
@@ -102,19 +97,6 @@ std::string Conclusion::text() const {
                       "/usr/share/doc/wardom/docs/install.md:\n  "
                     : "\nNext, for each guest:\n  ") +
          next_command() + "\n";
-}
-
-boost::json::array Conclusion::findings_json() const {
-  boost::json::array list;
-  for (const auto& one : findings)
-    list.push_back(boost::json::object{
-        {"severity", one.severity},
-        {"check", one.check},
-        {"hosts", boost::json::value_from(one.seen_on)},
-        {"where", one.where.empty() ? boost::json::value() : boost::json::value(one.where)},
-        {"what", one.what},
-        {"do", one.remedy}});
-  return list;
 }
 
 }  // namespace wardom::setup

@@ -6,17 +6,9 @@
 #include <vector>
 
 #include "libha/admin/setup/plan.hpp"
+#include "libha/admin/setup/report.hpp"
 
 namespace wardom::setup {
-
-struct Finding {
-  std::string severity{};  // "failed" or "warning"
-  std::string check{};
-  std::vector<std::string> seen_on{};
-  std::string where{};
-  std::string what{};
-  std::string remedy{};
-};
 
 struct Conclusion {
   std::vector<Finding> findings;  // one for all hosts that say the same
@@ -25,7 +17,6 @@ struct Conclusion {
   std::vector<std::string> unmeasured;
 
   [[nodiscard]] std::string text() const;
-  [[nodiscard]] boost::json::array findings_json() const;
   [[nodiscard]] std::string next_command() const;
 };
 

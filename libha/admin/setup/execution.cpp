@@ -1,6 +1,5 @@
 #include "libha/admin/setup/execution.hpp"
 
-#include <boost/json/value_from.hpp>
 #include <ostream>
 #include <sstream>
 
@@ -85,24 +84,18 @@ std::string Execution::failure_text() const {
          "\nRun setup again, on any of the hosts: it does what is left.";
 }
 
-boost::json::array Execution::steps_json() const {
-  boost::json::array steps;
+std::vector<ReportedStep> Execution::steps() const {
+  std::vector<ReportedStep> all;
   for (std::size_t step = 0; step < plan_->steps.size(); ++step) {
-    boost::json::array errors;
-    if (step == done_)
-      for (const auto& [host, error] : errors_)
-        errors.push_back(
-            boost::json::object{{"host", cluster_->members[host].name()}, {"error", error}});
-    const char* unfinished = was_cut_off_ ? "unknown" : "failed";
-    const char* state = step < done_ ? "done" : errors.empty() ? "left" : unfinished;
-    steps.push_back(
-        boost::json::object{{"step", plan_->steps[step].name},
-                            {"what", plan_->steps[step].what},
-                            {"hosts", boost::json::value_from(hosts_of(step, Part::all))},
-                            {"state", state},
-                            {"errors", std::move(errors)}});
+    auto& one = all.emplace_back(ReportedStep{plan_->steps[step].name, plan_->steps[step].what,
+                                              hosts_of(step, Part::all),
+                                              step < done_ ? StepState::done : StepState::left});
+    if (step != done_ || errors_.empty()) continue;
+    one.state = was_cut_off_ ? StepState::unknown : StepState::failed;
+    for (const auto& [host, error] : errors_)
+      one.errors.push_back({cluster_->members[host].name(), error});
   }
-  return steps;
+  return all;
 }
 
 std::string printable_lines(const std::string& text) {

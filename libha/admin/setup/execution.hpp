@@ -1,7 +1,6 @@
 // Carries a plan out, step by step, and knows what is done and what is left.
 #pragma once
 
-#include <boost/json/array.hpp>
 #include <cstddef>
 #include <functional>
 #include <iosfwd>
@@ -9,6 +8,7 @@
 #include <string>
 
 #include "libha/admin/setup/plan.hpp"
+#include "libha/admin/setup/report.hpp"
 
 namespace wardom::setup {
 
@@ -27,7 +27,7 @@ class Execution {
   [[nodiscard]] std::string failure_line() const;
   // The lines below that: the errors, what is done, what is not known, and what is left.
   [[nodiscard]] std::string failure_text() const;
-  [[nodiscard]] boost::json::array steps_json() const;
+  [[nodiscard]] std::vector<ReportedStep> steps() const;
 
  private:
   enum class Part { all, succeeded, failed };

@@ -215,23 +215,18 @@ class SetupRun {
   // `conclusion`: nullptr where the doctor has not run.
   int finish(const Execution& execution, const Conclusion* conclusion, int code) const {
     if (!options_.as_json) return code;
-    using boost::json::value_from;
-    boost::json::object result{
-        {"hosts", value_from(cluster_.names_of([](const HostFacts&) { return true; }))},
-        {"dry_run", options_.dry_run},
-        {"config", goal_.config_text},
-        {"steps", execution.steps_json()},
-        {"notes", value_from(plan_.notes)},
-        {"unmeasured", value_from(plan_.unmeasured)},
-        {"passed", nullptr},
-        {"findings", nullptr},
-        {"next", nullptr}};
+    Report report{cluster_.names_of([](const HostFacts&) { return true; }),
+                  options_.dry_run,
+                  goal_.config_text,
+                  execution.steps(),
+                  plan_.notes,
+                  plan_.unmeasured};
     if (conclusion != nullptr) {
-      result["passed"] = conclusion->passed;
-      result["findings"] = conclusion->findings_json();
-      result["next"] = conclusion->next_command();
+      report.passed = conclusion->passed;
+      report.findings = conclusion->findings;
+      report.next = conclusion->next_command();
     }
-    std::cout << boost::json::serialize(result) << "\n";
+    std::cout << boost::json::serialize(mapping::write(report)) << "\n";
     return code;
   }
 

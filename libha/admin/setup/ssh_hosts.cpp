@@ -7,7 +7,6 @@
 #include "libha/admin/setup/host/agent.hpp"
 #include "libha/admin/setup/host/facts.hpp"
 #include "libha/admin/setup/host/services.hpp"
-#include "libha/base/json/lookup.hpp"
 
 namespace wardom::setup {
 
@@ -40,7 +39,7 @@ Result<boost::json::value> call_host(remote::Transport& transport, const remote:
   const auto fault = [&](const std::string& what) {
     return failure("host " + host.name + ": " + what);
   };
-  const boost::json::object message{{"action", call.action}, {"request", call.request}};
+  const auto message = mapping::write(HostRequest{call.action, call.request});
   const auto answer =
       remote::request_step(transport, host,
                            {{host.local ? own_program() : "wardomctl", kHostCommand},
@@ -48,12 +47,14 @@ Result<boost::json::value> call_host(remote::Transport& transport, const remote:
                             call.timeout},
                            "setup");
   if (!answer) return failure(answer.error().message);
-  const auto& reply = answer.value();
-  if (const auto version = json_lookup::text_at(reply, "/version"); version != WARDOM_VERSION)
+  const auto read = mapping::read<HostReply>(answer.value());
+  if (!read) return fault("its reply is of another build; install one on all hosts");
+  const auto& [version, reply, error] = read.value();
+  if (version != WARDOM_VERSION)
     return fault("it has Wardom " + version +
                  "; install this host's release, " WARDOM_VERSION ", there");
-  if (reply.get_object().contains("error")) return fault(json_lookup::text_at(reply, "/error"));
-  return boost::outcome_v2::success(json_lookup::value_at(reply, "/reply"));
+  if (error) return fault(*error);
+  return boost::outcome_v2::success(reply);
 }
 
 }  // namespace wardom::setup

@@ -45,7 +45,8 @@ TEST_CASE("a_command_is_not_wrapped") {
 }
 
 TEST_CASE("programs_get_stable_keys") {
-  CHECK(to_json("n1", mixed_results()) == boost::json::parse(R"json({"host": "n1", "passed": false,
+  CHECK(mapping::write(report_of("n1", mixed_results())) ==
+        boost::json::parse(R"json({"host": "n1", "passed": false,
     "checks": [{"check": "config", "outcome": "ok", "summary": "good", "findings": []},
       {"check": "links", "outcome": "failed", "summary": "n2: down (and 1 more)", "findings": [
         {"severity": "warning", "where": null, "what": "slow", "do": "wait", "id": null},

@@ -30,19 +30,17 @@ DomainState calm_domain() {
       .hosts = {host(1, api::HostState::alive), host(2, api::HostState::maintenance),
                 host(3, api::HostState::alive)},
       .guests = {{.name = "g1", .owner = "n1", .state = api::GuestState::running}}};
+  api::ListedRecovery recovery;
+  recovery.host = "n3";
+  recovery.first_sign = {1000};
+  const auto migration = [](const char* guest, const char* to, history::MigrationState state) {
+    return api::Migration{{.id = guest, .name = guest, .from = "n2", .to = to, .state = state}};
+  };
   return {status,
           {.keeper = true, .lease = LeaseState::held, .libvirt = true, .ring = true},
-          boost::json::parse(R"([{"host": "n3", "finished": false, "first_sign": 1000}])"),
-          boost::json::parse(R"({"migrations": [
-      {"guest": "g2", "from": "n2", "to": "n3", "state": "running"},
-      {"guest": "g1", "from": "n2", "to": "n1", "state": "done"}]})")};
-}
-
-DomainState domain_with(boost::json::value DomainState::* part, const char* pointer,
-                        const char* value) {
-  auto state = calm_domain();
-  (state.*part).at_pointer(pointer) = boost::json::parse(value);
-  return state;
+          {recovery},
+          {.migrations = {migration("g2", "n3", history::MigrationState::running),
+                          migration("g1", "n1", history::MigrationState::done)}}};
 }
 
 template <class Part>

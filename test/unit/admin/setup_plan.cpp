@@ -158,7 +158,7 @@ TEST_CASE_METHOD(Situation, "a_failure_says_what_is_done_and_what_is_left") {
   const auto left = text.find("Left:");
   CHECK_THAT(text.substr(0, left), Contains("host n3: full?") && Contains("wardom.toml (on n2)"));
   CHECK_THAT(text.substr(left), Contains("wardom.toml (on n3)\n  5. Enable and start"));
-  CHECK(execution.steps_json().at(3).at("state") == "failed");
+  CHECK(mapping::write(execution.steps()).at(3).at("state") == "failed");
 
   Execution interrupted(cluster, made.value());
   interrupted.run(hosts, progress, [] { return true; });
@@ -192,7 +192,7 @@ TEST_CASE_METHOD(Situation, "an_unmeasured_watchdog_is_the_next_thing_to_do_and_
 TEST_CASE_METHOD(Situation, "only_an_unmeasured_host_is_excused_for_its_watchdog") {
   facts_of(0).watchdog_measured = true;
   const auto passes = [&](std::size_t reporter, const std::string& where, const std::string& id) {
-    std::vector reports(3, reply_of(boost::json::value()));
+    std::vector reports(3, reply_of(boost::json::parse(R"({"checks":[]})")));
     reports[reporter] = reply_of(boost::json::parse(
         R"({"checks":[{"check":"watchdog","findings":[{"severity":"failed","where":")" + where +
         R"(","id":")" + id + R"("}]}]})"));
@@ -267,7 +267,7 @@ TEST_CASE_METHOD(Situation, "an_interrupted_step_is_neither_failed_nor_left") {
   CHECK_THAT(execution.failure_text(), Contains("(on n2)\nNot known") &&
                                            Contains("(on n3)\nLeft:\n  5.") && !Contains("failed"));
   CHECK(execution.failure_line() == "interrupted in step 4 (copy)");
-  CHECK(execution.steps_json().at(3).at("state") == "unknown");
+  CHECK(mapping::write(execution.steps()).at(3).at("state") == "unknown");
 }
 
 TEST_CASE_METHOD(Situation, "a_collector_that_runs_with_older_files_is_restarted") {

@@ -18,7 +18,6 @@
 #include "libha/admin/setup/host/services.hpp"
 #include "libha/admin/setup/host/volume.hpp"
 #include "libha/base/input/text.hpp"
-#include "libha/base/json/lookup.hpp"
 #include "libha/config/rollout_lock.hpp"
 
 namespace wardom::setup {
@@ -71,7 +70,7 @@ Result<std::string> other_run() {
   return free ? std::string() : free.error().message;
 }
 
-Result<boost::json::value> reply_to(const boost::json::value& message) {
+Result<boost::json::value> reply_to(const HostRequest& message) {
   const std::map<std::string, Handler> handlers{
       {"facts", handler_of(facts_unless_pushing)},
       {"other-run", handler_of(other_run)},
@@ -95,10 +94,10 @@ Result<boost::json::value> reply_to(const boost::json::value& message) {
       {"restart", in_turn(handler_of(restart_units))},
       {"quorum", in_turn(handler_of(set_up_quorum))},
       {"certificates", in_turn(handler_of(make_certificates))}};
-  const auto found = handlers.find(json_lookup::text_at(message, "/action"));
+  const auto found = handlers.find(message.action);
   if (found == handlers.end()) return failure("this command serves `wardomctl setup`; run that");
   if (::geteuid() != 0) return failure("setup needs root");
-  return found->second(json_lookup::value_at(message, "/request"));
+  return found->second(message.request);
 }
 
 }  // namespace
@@ -106,13 +105,14 @@ Result<boost::json::value> reply_to(const boost::json::value& message) {
 void serve_request(std::istream& in, std::ostream& out) {
   ::umask(S_IWGRP | S_IWOTH);
   const auto text = input::read_bytes(in, kMaxRequestBytes);
-  const auto reply = reply_to(parse_message(text ? text.value() : ""));
-  boost::json::object message{{"version", WARDOM_VERSION}};
+  const auto request = mapping::read<HostRequest>(parse_message(text ? text.value() : ""));
+  const auto reply = reply_to(request ? request.value() : HostRequest{});
+  HostReply message{WARDOM_VERSION};
   if (reply)
-    message["reply"] = reply.value();
+    message.reply = reply.value();
   else
-    message["error"] = reply.error().message;
-  out << boost::json::serialize(message) << "\n";
+    message.error = reply.error().message;
+  out << boost::json::serialize(mapping::write(message)) << "\n";
 }
 
 }  // namespace wardom::setup

@@ -11,7 +11,7 @@
 #include "libha/admin/setup/host/files.hpp"
 #include "libha/admin/setup/host/volume.hpp"
 #include "libha/admin/setup/volume_rules.hpp"
-#include "libha/base/json/lookup.hpp"
+#include "libha/api/migration_tls.hpp"
 #include "libha/base/proc/child.hpp"
 #include "libha/base/text/firewall.hpp"
 #include "libha/config/config.hpp"
@@ -19,9 +19,6 @@
 
 namespace wardom::setup {
 namespace {
-
-using json_lookup::list_at;
-using json_lookup::text_at;
 
 constexpr std::chrono::seconds kProgramTimeout{240};
 constexpr std::chrono::seconds kSettlesWithin{120};
@@ -89,12 +86,10 @@ std::string why_not_whole(std::uint16_t beat_port) {
 
 // A new domain begins at format level 1, and tls-setup needs level 2.
 std::string why_no_certificates_yet() {
-  const auto answer =
-      control::ask(control::kDefaultSocket, {{"do", "migration-tls-hosts"}}, kDaemonTimeout);
-  if (answer.exit_code != kDone) return answer.error;
-  for (const auto& host : list_at(answer.result, "/hosts"))
-    if (const auto why = text_at(host, "/unreachable"); !why.empty())
-      return text_at(host, "/name") + ": " + why;
+  const auto answer = control::call<api::ListTlsHosts>(control::kDefaultSocket, {}, kDaemonTimeout);
+  if (!answer.reply) return answer.error;
+  for (const auto& host : answer.reply->hosts)
+    if (!host.unreachable.empty()) return host.name + ": " + host.unreachable;
   return {};
 }
 
