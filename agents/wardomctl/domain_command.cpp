@@ -40,7 +40,7 @@ Result<json::value> read_domains() {
   for (auto done = reader.look(cells);; done = reader.check(cells)) {
     if (!done) return done.error();
     if (const auto picture = site::picture_of(reader); site::is_settled(picture))
-      return json::value(site::domain_list(picture));
+      return mapping::write(site::domain_list(picture));
     volume_admin::poll_pause();
   }
 }
@@ -56,39 +56,38 @@ control::Answer all_domains(const std::string& socket) {
     answer.error = read.error().message;
   } else {
     const auto until = disk::raw_now() + kDomainListTimeout;
-    while ((answer = ask(socket, {{"do", "domain-list"}}, kAskPatience)).not_yet &&
-           disk::raw_now() < until)
+    const auto request = api::request_of<api::ListDomains>({});
+    while ((answer = ask(socket, request, kAskPatience)).not_yet && disk::raw_now() < until)
       volume_admin::poll_pause();
   }
   return answer;
 }
 
-TextCell number(const json::value& of, const char* key, Colour colour = Colour::none) {
-  return {json::serialize(of.at(key)), colour, true};
-}
+struct CountedDomain : api::DomainWith<std::uint64_t> {};
+BOOST_DESCRIBE_STRUCT(CountedDomain, (api::DomainWith<std::uint64_t>), ())
 
-std::string names_text(const json::value& of, const char* key) {
-  return printable(joined(json::value_to<std::vector<std::string>>(of.at(key)), " "));
-}
-
-// As `domain list` has them: with the number of their hosts.
+// Makes a CountedDomain of each, with any key of a later release.
 json::array without_hosts(json::array domains) {
-  for (auto& domain : domains) domain.at("hosts") = field_list(domain, "hosts").size();
+  const auto& hosts = mapping::key_of(&api::ListedDomain::hosts);
+  for (auto& domain : domains) domain.at(hosts) = domain.at(hosts).as_array().size();
   return domains;
 }
 
-void print_domains(const json::array& domains, const Paint& paint) {
+void print_domains(const std::vector<api::ListedDomain>& domains, const Paint& paint) {
+  const auto number = [](std::uint64_t value, Colour colour = Colour::none) {
+    return TextCell{std::to_string(value), colour, true};
+  };
   TextTable table({"DOMAIN", "HOSTS", "ALIVE", "DECIDER", "LOCK", "GUESTS", "WITHOUT A HOST"});
-  for (const auto& domain : without_hosts(domains)) {
-    const bool all = domain.at("alive") == domain.at("hosts");
-    const auto decider = field_text(domain, "decider");
-    const auto homeless = names_text(domain, "without_host");
-    table.add({{field_text(domain, "name")},
-               number(domain, "hosts"),
-               number(domain, "alive", all ? Colour::good : Colour::bad),
+  for (const auto& domain : domains) {
+    const bool all = domain.alive == domain.hosts.size();
+    const auto decider = printable(domain.decider.value_or(""));
+    const auto homeless = printable(joined(domain.without_host, " "));
+    table.add({{printable(domain.name)},
+               number(domain.hosts.size()),
+               number(domain.alive, all ? Colour::good : Colour::bad),
                decider.empty() ? TextCell{"nobody", Colour::bad} : TextCell{decider},
-               number(domain, "lock_version"),
-               number(domain, "guests"),
+               number(domain.lock_version.value),
+               number(domain.guests),
                homeless.empty() ? TextCell{"-"} : TextCell{homeless, Colour::bad}});
   }
   std::cout << table.print(paint);
@@ -99,14 +98,14 @@ Colour colour_of_life(const std::string& state) {
   return state == "silent" || state == "dead" ? Colour::bad : Colour::faint;
 }
 
-void print_members(const json::array& domains, const Paint& paint) {
+void print_members(const std::vector<api::ListedDomain>& domains, const Paint& paint) {
   TextTable table({"HOST", "DOMAIN", "STATE", "GUESTS"});
   for (const auto& domain : domains)
-    for (const auto& host : field_list(domain, "hosts")) {
-      const auto state = field_text(host, "state");
-      const auto guests = names_text(host, "guests");
-      table.add({{field_text(host, "name")},
-                 {field_text(domain, "name")},
+    for (const auto& host : domain.hosts) {
+      const auto state = printable(host.state);
+      const auto guests = printable(joined(host.guests, " "));
+      table.add({{printable(host.name)},
+                 {printable(domain.name)},
                  {state, colour_of_life(state)},
                  {guests.empty() ? "-" : guests}});
     }
@@ -114,14 +113,15 @@ void print_members(const json::array& domains, const Paint& paint) {
 }
 
 int show_domains(const std::string& socket, bool as_json, bool with_hosts) {
-  const auto answer = all_domains(socket);
+  const auto answer = control::with_reply<api::ListDomains>(all_domains(socket));
   if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
   const auto& domains = answer.result.as_array();
   const Paint paint(stdout_takes_colours());
-  if (as_json && with_hosts) std::cout << json::object{{"domains", domains}} << "\n";
+  if (as_json && with_hosts)
+    std::cout << json::object{{mapping::key_of(&AllDomains::domains), domains}} << "\n";
   if (as_json && !with_hosts) std::cout << without_hosts(domains) << "\n";
-  if (!as_json) print_domains(domains, paint);
-  if (!as_json && with_hosts) print_members(domains, paint);
+  if (!as_json) print_domains(*answer.reply, paint);
+  if (!as_json && with_hosts) print_members(*answer.reply, paint);
   return kDone;
 }
 
@@ -136,7 +136,7 @@ void add_domain_commands(CLI::App& app, const std::string& socket, int& exit_cod
   domain->require_subcommand(1);
   auto* all = domain->add_subcommand("list", "Every domain: its hosts, who decides, its guests");
   const auto as_json = std::make_shared<bool>(false);
-  add_json_flag(*all, *as_json);
+  add_json_flag<std::vector<CountedDomain>>(*all, *as_json);
   all->callback(
       [&socket, &exit_code, as_json] { exit_code = show_domains(socket, *as_json, false); });
   add_shutdown_command(*domain, exit_code);

@@ -4,8 +4,16 @@
 
 #include <CLI/CLI.hpp>
 #include <string>
+#include <vector>
+
+#include "libha/api/domain_views.hpp"
 
 namespace wardom::ctl {
+
+struct AllDomains {
+  std::vector<api::ListedDomain> domains;
+};
+BOOST_DESCRIBE_STRUCT(AllDomains, (), (domains))
 
 void add_domain_commands(CLI::App& app, const std::string& socket, int& exit_code);
 // All domains with their hosts and guests. Returns the exit code.

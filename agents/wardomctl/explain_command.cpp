@@ -1,6 +1,5 @@
 #include "agents/wardomctl/explain_command.hpp"
 
-#include <boost/json.hpp>
 #include <iostream>
 #include <memory>
 #include <string>
@@ -18,23 +17,32 @@ struct ExplainOptions {
   bool as_json{false};
 };
 
-boost::json::object explanation_of(const std::string& id, const catalogue::Entry& entry) {
+struct ProblemExplanation {
+  std::string id;
+  std::string severity;
+  std::string check;
+  std::string meaning;
+  std::string manual;
+};
+BOOST_DESCRIBE_STRUCT(ProblemExplanation, (), (id, severity, check, meaning, manual))
+
+ProblemExplanation explanation_of(const std::string& id, const catalogue::Entry& entry) {
   const auto& usual = entry.cases.at("");
-  return {{"id", id},
-          {"severity", to_text(usual.severity)},
-          {"check", usual.check},
-          {"meaning", entry.more},
-          {"manual", "/usr/share/doc/wardom/docs/" + entry.page}};
+  return {id, to_text(usual.severity), usual.check, entry.more,
+          "/usr/share/doc/wardom/docs/" + entry.page};
 }
 
 int list_problems(bool as_json) {
-  boost::json::array all;
+  std::vector<ProblemExplanation> all;
   TextTable table({"ID", "SEVERITY", "CHECK"});
   for (const auto& [id, entry] : catalogue::shipped().entries) {
     all.push_back(explanation_of(id, entry));
-    table.add({{id}, {field_text(all.back(), "severity")}, {field_text(all.back(), "check")}});
+    table.add({{id}, {all.back().severity}, {all.back().check}});
   }
-  std::cout << (as_json ? boost::json::serialize(all) + "\n" : table.print(Paint(false)));
+  if (as_json)
+    print_json(mapping::write(all));
+  else
+    std::cout << table.print(Paint(false));
   return kDone;
 }
 
@@ -54,14 +62,13 @@ int explain_problem(const ExplainOptions& options) {
   std::erase_if(id, [](char c) { return c == '[' || c == ']'; });
   const auto* entry = catalogue::shipped().find(id);
   if (entry == nullptr) return refuse_unknown_id(id);
-  const boost::json::value shown = explanation_of(id, *entry);
+  const auto shown = explanation_of(id, *entry);
   if (options.as_json)
-    std::cout << boost::json::serialize(shown) << "\n";
+    print_json(mapping::write(shown));
   else
-    std::cout << wrapped(entry->more, kHelpColumns)
-              << "\n\nusual severity:  " << field_text(shown, "severity")
-              << "\ndoctor's check:  " << field_text(shown, "check")
-              << "\nmanual:          " << field_text(shown, "manual") << "\n";
+    std::cout << wrapped(entry->more, kHelpColumns) << "\n\nusual severity:  " << shown.severity
+              << "\ndoctor's check:  " << shown.check << "\nmanual:          " << shown.manual
+              << "\n";
   return kDone;
 }
 
@@ -70,7 +77,7 @@ int explain_problem(const ExplainOptions& options) {
 void add_explain_command(CLI::App& app, int& exit_code) {
   const auto options = std::make_shared<ExplainOptions>();
   auto* command = app.add_subcommand("explain", "Explain a problem, by the id that `status` shows");
-  add_json_flag(*command, options->as_json);
+  add_json_flag<ProblemExplanation, std::vector<ProblemExplanation>>(*command, options->as_json);
   command->add_option("ID", options->id, "Default: list all ids");
   command->callback([options, &exit_code] { exit_code = explain_problem(*options); });
 }

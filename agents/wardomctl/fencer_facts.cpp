@@ -2,16 +2,16 @@
 
 #include <algorithm>
 #include <chrono>
-#include <cstdint>
 #include <fstream>
 #include <iostream>
 #include <string>
 
-#include "agents/wardomctl/command.hpp"
+#include "agents/wardomctl/partial.hpp"
 #include "libha/adapters/cluster/corosync_conf/device_file.hpp"
 #include "libha/adapters/cluster/pacemaker/cluster_nodes.hpp"
 #include "libha/adapters/cluster/pacemaker/fencer.hpp"
 #include "libha/admin/doctor/permissions.hpp"
+#include "libha/api/timeline.hpp"
 #include "libha/config/config.hpp"
 
 namespace wardom::ctl {
@@ -37,18 +37,18 @@ bool fencer_listens() {
   return false;
 }
 
-void insert_by_time(boost::json::array& chain, std::int64_t at_ms, const std::string& what) {
-  auto* const later = std::ranges::find_if(chain, [&](const boost::json::value& fact) {
-    const auto* time = fact.is_object() ? fact.get_object().if_contains("at_ms") : nullptr;
-    return time != nullptr && time->is_int64() && time->get_int64() > at_ms;
-  });
-  chain.insert(later, boost::json::object{{"at_ms", at_ms}, {"source", "fencer"}, {"what", what}});
+void insert_by_time(boost::json::array& chain, WallTime at, const std::string& what) {
+  auto* const later = std::ranges::find_if(
+      chain, [&](Partial<api::WhyFact> fact) { return fact[&api::WhyFact::at_ms].value() > at; });
+  chain.insert(later, mapping::write(api::WhyFact{.at_ms = at, .source = "fencer", .what = what}));
 }
 
 }  // namespace
 
 void add_fencer_facts(boost::json::value& why) {
-  if (field_text(why, "kind") != "host" || field_list(why, "chain").empty()) return;
+  const Partial<api::Why> reply(why);
+  if (!reply[&api::Why::kind].is(api::WhyKind::host) || reply[&api::Why::chain].items().empty())
+    return;
   if (doctor::is_user_of_host()) {
     if (fencer_listens())
       std::cerr << "wardomctl: what Pacemaker's fencer knows is left out: only root can ask it\n";
@@ -64,9 +64,9 @@ void add_fencer_facts(boost::json::value& why) {
       std::chrono::system_clock::now().time_since_epoch());
   for (const auto& fencing : history) {
     const auto host = nodes.host_of(fencing.target);
-    if (!host || host.value()->name != field_text(why, "about")) continue;
-    insert_by_time(why.get_object().at("chain").get_array(),
-                   fencing.completed_ms != 0 ? fencing.completed_ms : now.count(),
+    if (!host || !reply[&api::Why::about].is(host.value()->name)) continue;
+    insert_by_time(why.at(mapping::key_of(&api::Why::chain)).get_array(),
+                   WallTime{fencing.completed_ms != 0 ? fencing.completed_ms : now.count()},
                    fencing_text(fencing));
   }
 }

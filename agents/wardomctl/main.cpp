@@ -41,7 +41,6 @@
 
 namespace {
 
-namespace json = boost::json;
 using namespace wardom;
 using namespace wardom::ctl;
 
@@ -56,37 +55,36 @@ struct Options {
   std::vector<std::string> hosts;
 };
 
-int view(const Options& options, const json::object& request, const Printer& print) {
-  return show(options.socket, options.as_json, request, print);
-}
-
 void add_views(CLI::App& app, Options& options, int& exit_code) {
   auto* status =
       app.add_subcommand("status", "The domain, its hosts and guests, and what is wrong");
-  add_json_flag(*status, options.as_json);
+  add_json_flag<api::Status, AllDomains>(*status, options.as_json);
   status->add_flag("--all", options.all_domains,
                    "All domains of the cluster, with their hosts and guests, by the state volume");
   status->add_flag("-v,--verbose", options.verbose,
                    "Also the lease times, the lock version, incarnations and generations");
   status->callback([&] {
-    const auto print = [&](const json::value& shown, const Paint& paint) {
+    const auto print = [&](Partial<api::Status> shown, const Paint& paint) {
       return print_status(shown, options.verbose, paint);
     };
-    exit_code = options.all_domains ? show_all_domains(options.socket, options.as_json)
-                                    : view(options, {{"do", "status"}}, print);
+    exit_code = options.all_domains
+                    ? show_all_domains(options.socket, options.as_json)
+                    : show_view<api::GetStatus>(options.socket, options.as_json, {}, print);
   });
 
   auto* why = app.add_subcommand("why", "The evidence behind the state of a host or guest");
-  add_json_flag(*why, options.as_json);
+  add_json_flag<api::Why>(*why, options.as_json);
   why->add_option("HOST|GUEST", options.subject, "Its name")->required();
   why->callback([&] {
-    exit_code = show(options.socket, options.as_json, {{"do", "why"}, {"about", options.subject}},
-                     print_why, kAskPatience, add_fencer_facts);
+    auto answer =
+        ask(options.socket, api::request_of<api::AskWhy>({options.subject}), kAskPatience);
+    if (answer.exit_code == kDone) add_fencer_facts(answer.result);
+    exit_code = show_answer(answer, options.as_json, print_why);
   });
 
   auto* whatif = app.add_subcommand(
       "whatif", "Where guests would go if hosts died now, and which would find no place");
-  add_json_flag(*whatif, options.as_json);
+  add_json_flag<api::WhatIf>(*whatif, options.as_json);
   whatif->add_option("--fail", options.hosts, "These hosts at once: HOST[,HOST...]")
       ->delimiter(',')
       ->allow_extra_args(false)
@@ -96,17 +94,17 @@ void add_views(CLI::App& app, Options& options, int& exit_code) {
   });
 
   auto* timeline = app.add_subcommand("timeline", "One recovery, step by step; default: the last");
-  add_json_flag(*timeline, options.as_json);
+  add_json_flag<api::Timeline, api::ListRecoveries::Reply>(*timeline, options.as_json);
   auto* recovery = timeline->add_option("ID", options.subject, "The recovery's id, or its start");
   timeline->add_flag("--list", options.all_recoveries, "All recoveries on record, one per line")
       ->excludes(recovery);
   timeline->callback([&] {
-    if (options.all_recoveries) {
-      exit_code = view(options, {{"do", "timeline-list"}}, print_timeline_list);
-      return;
-    }
-    const auto id = options.subject.empty() ? json::value() : json::value(options.subject);
-    exit_code = view(options, {{"do", "timeline"}, {"id", id}}, print_timeline);
+    exit_code =
+        options.all_recoveries
+            ? show_view<api::ListRecoveries>(options.socket, options.as_json, {},
+                                             print_timeline_list)
+            : show_view<api::GetTimeline>(options.socket, options.as_json, {options.subject},
+                                          print_timeline);
   });
 }
 
@@ -114,7 +112,7 @@ void add_config_commands(CLI::App& app, Options& options, int& exit_code) {
   auto* config = app.add_subcommand("config", "The configuration file");
   config->require_subcommand(1);
   auto* check = config->add_subcommand("check", "Report every fault of the file; needs no daemon");
-  add_json_flag(*check, options.as_json);
+  add_json_flag<ConfigCheck>(*check, options.as_json);
   check->add_option("FILE", options.subject,
                     "Default: /etc/wardom/wardom.toml with the key and password files it names");
   check->callback([&] { exit_code = check_config_file(options.subject, options.as_json); });

@@ -4,8 +4,6 @@
 #include <cmath>
 #include <optional>
 
-#include "agents/wardomctl/command.hpp"
-#include "agents/wardomctl/result_fields.hpp"
 #include "libha/core/base/timing.hpp"
 
 namespace wardom::ctl {
@@ -13,154 +11,154 @@ namespace {
 
 namespace json = boost::json;
 
-std::string findings(const json::array& list, const std::string& label, const Paint& paint) {
+std::string findings(Partial<std::vector<api::Problem>> list, const std::string& label,
+                     const Paint& paint) {
   std::string out;
-  for (const auto& one : list) {
+  for (const auto& one : list.items()) {
     out += label + "  ";
-    if (find(one, {"where"}) != nullptr) out += text(one, {"where"}) + ": ";
-    out += text(one, {"what"});
-    if (find(one, {"id"}) != nullptr) out += paint(Colour::faint, " [" + text(one, {"id"}) + "]");
+    if (one[&api::Problem::where]) out += one[&api::Problem::where].text() + ": ";
+    out += one[&api::Problem::what].text();
+    if (const auto id = one[&api::Problem::id]) out += paint(Colour::faint, " [" + id.text() + "]");
     out += "\n";
-    if (text(one, {"do"}) != "-")
-      out += paint(Colour::strong, "     do") + "  " + text(one, {"do"}) + "\n";
+    if (one[&api::Problem::do_].text() != "-")
+      out += paint(Colour::strong, "     do") + "  " + one[&api::Problem::do_].text() + "\n";
   }
   return out;
 }
 
-std::string problems(const json::value& status, const Paint& paint) {
-  const auto* known = find(status, {"problems"});
-  if (known == nullptr || !known->is_array())
+std::string problems(Partial<api::Status> status, const Paint& paint) {
+  const auto known = status[&api::Status::problems];
+  if (!known.json().is_array())
     return paint(Colour::warning, "problems: unknown, wardomd does not tell") + "\n";
-  const auto out = findings(field_list(status, "problems"), paint(Colour::bad, "problem"), paint);
+  const auto out = findings(known, paint(Colour::bad, "problem"), paint);
   const auto none =
-      field_list(status, "unreported").empty()
+      status[&api::Status::unreported].items().empty()
           ? paint(Colour::good, "no problems")
           : paint(Colour::warning, "no problem is known here, but not all hosts report");
   return (out.empty() ? none + "\n" : out) +
-         findings(field_list(status, "notes"), paint(Colour::warning, "   note"), paint);
+         findings(status[&api::Status::notes], paint(Colour::warning, "   note"), paint);
 }
 
-std::string in_seconds(const json::value& status, const char* key) {
-  const auto* value = find(status, {"profile", key});
-  return value == nullptr ? "-" : scalar(*value) + " s";
+std::string in_seconds(Partial<double> time) { return time ? time.text() + " s" : "-"; }
+
+std::string disarmed_text(Partial<api::Status> status) {
+  const auto left = status[&api::Status::disarmed][&api::Disarmed::left_ms].value();
+  return "disarmed" + (left ? " for at most " + span_text(*left) : "") + ": nothing is restarted";
 }
 
-std::string disarmed_text(const json::value& status) {
-  const auto left = find(status, {"disarmed", "left_ms"});
-  return "disarmed" + (left == nullptr || !left->is_int64()
-                           ? std::string()
-                           : " for at most " + span_text(left->get_int64())) +
-         ": nothing is restarted";
-}
-
-std::string quorum_text(const json::value& status, bool verbose, const Paint& paint) {
-  const auto* casts = find(status, {"quorum_device", "casts"});
-  if (casts == nullptr || !casts->is_bool()) return {};
-  const auto ring = verbose ? ", ring " + text(status, {"quorum_device", "ring"}) : "";
-  if (casts->get_bool() && !verbose) return "\nquorum device: votes";
-  if (casts->get_bool())
+std::string quorum_text(Partial<api::Status> status, bool verbose, const Paint& paint) {
+  const auto device = status[&api::Status::quorum_device];
+  const auto casts = device[&api::QuorumDevice::casts].value();
+  if (!casts) return {};
+  const auto ring = verbose ? ", ring " + device[&api::QuorumDevice::ring].text() : "";
+  if (*casts && !verbose) return "\nquorum device: votes";
+  if (*casts)
     return "\nquorum device: votes under lock version " +
-           text(status, {"quorum_device", "lock_version"}) + ring;
+           device[&api::QuorumDevice::lock_version].text() + ring;
   return "\nquorum device: " + paint(Colour::warning, "does not vote") + ring + ": " +
-         text(status, {"quorum_device", "why"});
+         device[&api::QuorumDevice::why].text();
 }
 
 // What follows from the state volume is out of date, or not known at all.
-bool without_volume(const json::value& status) { return text(status, {"volume_read"}) == "no"; }
-
-std::string outage_text(const json::value& status) {
-  const auto* outage = find(status, {"volume_outage"});
-  if (outage == nullptr || !outage->is_object()) return {};
-  const auto* limit = find(*outage, {"limit_ms"});
-  if (limit == nullptr || !limit->is_int64())
-    return "\nguests survive an outage of the volume of any length, while all hosts stay up";
-  return "\nguests would be killed by an outage of the volume of more than " +
-         wardom::to_text(std::chrono::milliseconds{limit->get_int64()});
+bool without_volume(Partial<api::Status> status) {
+  return status[&api::Status::volume_read].is(false);
 }
 
-std::string lease_text(const json::value& status, bool verbose) {
-  if (find(status, {"profile"}) == nullptr) return {};
+std::string outage_text(Partial<api::Status> status) {
+  const auto outage = status[&api::Status::volume_outage];
+  if (!outage.json().is_object()) return {};
+  const auto limit = outage[&api::VolumeOutage::limit_ms].value();
+  if (!limit)
+    return "\nguests survive an outage of the volume of any length, while all hosts stay up";
+  return "\nguests would be killed by an outage of the volume of more than " +
+         wardom::to_text(std::chrono::milliseconds{*limit});
+}
+
+std::string lease_text(Partial<api::Status> status, bool verbose) {
+  const auto profile = status[&api::Status::profile];
+  if (!profile) return {};
   if (verbose)
-    return "\nlease T_F " + in_seconds(status, "t_f_s") + ", W " + in_seconds(status, "w_s") +
-           ", D " + in_seconds(status, "d_s") + ", L_late " + in_seconds(status, "l_late_s");
-  const auto* lease = find(status, {"profile", "d_s"});
-  const auto* late_writes = find(status, {"profile", "after_lease_s"});
-  if (late_writes == nullptr) late_writes = find(status, {"profile", "l_late_s"});
-  if (lease == nullptr || late_writes == nullptr || !lease->is_number() ||
-      !late_writes->is_number())
-    return {};
-  const auto seconds = std::lround(lease->to_number<double>() + late_writes->to_number<double>());
-  const bool unleased = std::ranges::any_of(field_list(status, "problems"), [](const auto& one) {
-    return text(one, {"id"}) == "no-lease";
+    return "\nlease T_F " + in_seconds(profile[&api::Profile::t_f_s]) +
+           ", W " + in_seconds(profile[&api::Profile::w_s]) +
+           ", D " + in_seconds(profile[&api::Profile::d_s]) +
+           ", L_late " + in_seconds(profile[&api::Profile::l_late_s]);
+  const auto lease = profile[&api::Profile::d_s].value();
+  auto late_writes = profile[&api::Profile::after_lease_s].value();
+  if (!late_writes) late_writes = profile[&api::Profile::l_late_s].value();
+  if (!lease || !late_writes) return {};
+  const auto seconds = std::lround(*lease + *late_writes);
+  const bool unleased = std::ranges::any_of(status[&api::Status::problems].items(), [](auto one) {
+    return one[&api::Problem::id].is("no-lease");
   });
   return "\na dead host's guests restart as soon as its BMC reads off, or by its watchdog after " +
          std::to_string(seconds) + (unleased ? " s if it holds a lease" : " s");
 }
 
-std::string headline(const json::value& status, bool verbose, const Paint& paint) {
+std::string headline(Partial<api::Status> status, bool verbose, const Paint& paint) {
   if (without_volume(status))
-    return "domain " + paint(Colour::strong, text(status, {"domain"})) +
+    return "domain " + paint(Colour::strong, status[&api::Status::domain].text()) +
            ", without the state volume: decider, lock and lease times are not known here" +
            quorum_text(status, verbose, paint) + "\n";
-  const auto* armed = find(status, {"armed"});
-  std::string out = "domain " + paint(Colour::strong, text(status, {"domain"})) + ", decider " +
-                    text(status, {"decider"}) + ", ";
-  if (verbose) out += "lock version " + text(status, {"lock_version"}) + ", ";
-  if (armed == nullptr || !armed->is_bool())
+  const auto armed = status[&api::Status::armed].value();
+  std::string out = "domain " + paint(Colour::strong, status[&api::Status::domain].text()) +
+                    ", decider " + status[&api::Status::decider].text() + ", ";
+  if (verbose) out += "lock version " + status[&api::Status::lock_version].text() + ", ";
+  if (!armed)
     out += "armed or not: unknown";
   else
-    out += armed->get_bool() ? "armed" : paint(Colour::warning, disarmed_text(status));
+    out += *armed ? "armed" : paint(Colour::warning, disarmed_text(status));
   out += lease_text(status, verbose);
   return out + outage_text(status) + quorum_text(status, verbose, paint) + "\n";
 }
 
 // The column HEALTH is there only if something is known of it.
-TextTable host_table(const json::array& hosts, const json::value* self, bool verbose) {
-  const bool with_health = std::ranges::any_of(hosts, [](const json::value& host) {
-    return field_text(host, "health", "unknown") != "unknown";
+TextTable host_table(Partial<std::vector<api::Host>> hosts, const std::string& self, bool verbose) {
+  const bool with_health = std::ranges::any_of(hosts.items(), [](auto host) {
+    return host[&api::Host::health].text("unknown") != "unknown";
   });
   std::vector<std::string> titles{"HOST", "STATE", "MGMT", "STORAGE", "DISK", "POWER", "LAST SEEN"};
   if (verbose) titles.emplace_back("INCARNATION");
   if (with_health) titles.emplace_back("HEALTH");
   TextTable table(std::move(titles));
-  for (const auto& host : hosts) {
-    const auto name = text(host, {"name"});
-    std::vector<TextCell> row{{self != nullptr && name == scalar(*self) ? name + " (here)" : name},
-                              state_cell(text(host, {"state"})),
-                              signal_cell(host, {"links", "mgmt"}),
-                              signal_cell(host, {"links", "storage"}),
-                              signal_cell(host, {"disk"}),
-                              signal_cell(host, {"power"}),
-                              {span(host, "last_seen_ms"), Colour::none, true}};
-    if (verbose) row.push_back({text(host, {"incarnation"}), Colour::faint});
+  for (const auto& host : hosts.items()) {
+    const auto name = host[&api::Host::name].text();
+    std::vector<TextCell> row{{name == self ? name + " (here)" : name},
+                              state_cell(host[&api::Host::state].text()),
+                              signal_cell(host[&api::Host::links][&api::Links::mgmt].text()),
+                              signal_cell(host[&api::Host::links][&api::Links::storage].text()),
+                              signal_cell(host[&api::Host::disk].text()),
+                              signal_cell(host[&api::Host::power].text()),
+                              {span(host[&api::Host::last_seen_ms].value()), Colour::none, true}};
+    if (verbose) row.push_back({host[&api::Host::incarnation].text(), Colour::faint});
     if (with_health)
-      row.push_back(
-          health_state_cell(text(host, {"health"}), text(host, {"health_in_force"}) == "yes"));
+      row.push_back(health_state_cell(host[&api::Host::health].text(),
+                                      host[&api::Host::health_in_force].is(true)));
     table.add(std::move(row));
   }
   return table;
 }
 
-// With `all`, also the columns that only `guest list` has.
-TextTable guest_table(const json::array& guests, bool verbose, bool all) {
+// `guest list` has more columns than `status`.
+template <class Guest>
+TextTable guest_table(Partial<std::vector<Guest>> guests, bool verbose) {
+  constexpr bool kAll = std::is_same_v<Guest, api::ListedGuest>;
   std::vector<std::string> titles = {"GUEST", "OWNER", "STATE", "WANTED"};
   if (verbose) titles.emplace_back("GENERATION");
   titles.emplace_back("PRIORITY");
-  if (all) titles.insert(titles.end(), {"ISOLATION", "VCPUS", "MEMORY", "REASON"});
+  if (kAll) titles.insert(titles.end(), {"ISOLATION", "VCPUS", "MEMORY", "REASON"});
   TextTable table(std::move(titles));
-  for (const auto& guest : guests) {
-    std::vector<TextCell> row = {{text(guest, {"name"})},
-                                 {text(guest, {"owner"})},
-                                 state_cell(text(guest, {"state"})),
-                                 {text(guest, {"wanted"})}};
-    if (verbose) row.push_back({text(guest, {"generation"}), Colour::none, true});
-    row.push_back({text(guest, {"priority"}), Colour::none, true});
-    if (all) {
-      row.push_back({text(guest, {"isolation"})});
-      row.push_back({text(guest, {"vcpus"}), Colour::none, true});
-      row.push_back({memory_text(guest), Colour::none, true});
-      const auto reason = text(guest, {"reason"});
-      row.push_back({reason == "-" ? "" : reason});
+  for (const auto& guest : guests.items()) {
+    std::vector<TextCell> row = {{guest[&Guest::name].text()},
+                                 {guest[&Guest::owner].text()},
+                                 state_cell(guest[&Guest::state].text()),
+                                 {guest[&Guest::wanted].text()}};
+    if (verbose) row.push_back({guest[&Guest::generation].text(), Colour::none, true});
+    row.push_back({guest[&Guest::priority].text(), Colour::none, true});
+    if constexpr (kAll) {
+      row.push_back({guest[&Guest::isolation].text()});
+      row.push_back({guest[&Guest::vcpus].text(), Colour::none, true});
+      row.push_back({memory_text(guest[&Guest::memory_mib].value()), Colour::none, true});
+      row.push_back({guest[&Guest::reason].text("")});
     }
     table.add(std::move(row));
   }
@@ -169,11 +167,12 @@ TextTable guest_table(const json::array& guests, bool verbose, bool all) {
 
 }  // namespace
 
-std::string print_status(const json::value& status, bool verbose, const Paint& paint) {
+std::string print_status(Partial<api::Status> status, bool verbose, const Paint& paint) {
   std::string out = problems(status, paint) + "\n" + headline(status, verbose, paint);
-  const auto hosts = host_table(field_list(status, "hosts"), find(status, {"self"}), verbose);
+  const auto hosts =
+      host_table(status[&api::Status::hosts], status[&api::Status::self].text(""), verbose);
   if (!hosts.empty()) out += "\n" + hosts.print(paint);
-  const auto guests = guest_table(field_list(status, "guests"), verbose, false);
+  const auto guests = guest_table(status[&api::Status::guests], verbose);
   if (without_volume(status))
     return out + (guests.empty() ? "\nprotected guests: not known without the state volume\n"
                                  : "\nprotected guests, as last read from the state volume:\n" +
@@ -181,16 +180,14 @@ std::string print_status(const json::value& status, bool verbose, const Paint& p
   return out + "\n" + (guests.empty() ? "no protected guests\n" : guests.print(paint));
 }
 
-std::string print_guests(const json::value& guests, const Paint& paint) {
-  static const json::array kNone;
-  const auto table = guest_table(guests.is_array() ? guests.get_array() : kNone, true, true);
+std::string print_guests(Partial<std::vector<api::ListedGuest>> guests, const Paint& paint) {
+  const auto table = guest_table(guests, true);
   return table.empty() ? "no protected guests; protect one with `wardomctl guest protect GUEST`\n"
                        : table.print(paint);
 }
 
-std::string print_hosts(const json::value& hosts, const Paint& paint) {
-  static const json::array kNone;
-  return host_table(hosts.is_array() ? hosts.get_array() : kNone, nullptr, true).print(paint);
+std::string print_hosts(Partial<std::vector<api::Host>> hosts, const Paint& paint) {
+  return host_table(hosts, "", true).print(paint);
 }
 
 std::string print_plain(const json::value& value, const Paint& paint) {

@@ -2,29 +2,21 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/json.hpp>
 #include <cstdio>
 #include <utility>
 #include <vector>
 
-#include "agents/wardomctl/command.hpp"
-#include "agents/wardomctl/result_fields.hpp"
-
 namespace wardom::ctl {
 namespace {
 
-namespace json = boost::json;
-
-std::string moment(const json::value& from, const char* key, bool date) {
-  const auto* value = find(from, {key});
-  if (value != nullptr && value->is_string()) return scalar(*value);
-  const auto ms = whole(from, key);
-  return ms ? clock_text(*ms, date) : "-";
+std::string moment(Partial<WallTime> time) {
+  const auto known = time.value();
+  return known ? clock_text(known->ms, true) : "-";
 }
 
 // Milliseconds from the first sign, in seconds, so that the points stand in one column.
-std::string offset(const json::value& step) {
-  const auto ms = whole(step, "t_ms");
+std::string offset(Partial<api::TimelineStep> step) {
+  const auto ms = step[&api::TimelineStep::t_ms].value();
   if (!ms) return "-";
   std::array<char, 32> out{};
   std::snprintf(out.data(), out.size(), "%.3f s", static_cast<double>(*ms) / 1000);
@@ -32,22 +24,23 @@ std::string offset(const json::value& step) {
 }
 
 // Empty where the down time is exact, or the daemon does not tell.
-std::string bound_words(const json::value& from) {
-  const auto bound = text(from, {"down_bound"});
-  return bound == "at-most" ? "at most" : bound == "at-least" ? "at least" : "";
+std::string bound_words(Partial<api::DownBound> bound) {
+  if (bound.is(api::DownBound::at_most)) return "at most";
+  return bound.is(api::DownBound::at_least) ? "at least" : "";
 }
 
 // What the down times are counted from, below their table: once for all guests that share it.
-std::string down_time_notes(const json::array& guests) {
+std::string down_time_notes(const std::vector<Partial<api::GuestOutage>>& guests) {
   std::vector<std::pair<std::string, std::vector<std::string>>> notes;
   for (const auto& guest : guests) {
-    if (find(guest, {"down_since"}) == nullptr || !whole(guest, "down_ms")) continue;
-    const auto bound = bound_words(guest);
+    if (!guest[&api::GuestOutage::down_since] || !guest[&api::GuestOutage::down_ms].value())
+      continue;
+    const auto bound = bound_words(guest[&api::GuestOutage::down_bound]);
     const auto note = (bound.empty() ? "" : bound + " that long, ") + "counted from " +
-                      text(guest, {"down_since"});
+                      guest[&api::GuestOutage::down_since].text();
     auto found = std::ranges::find(notes, note, &decltype(notes)::value_type::first);
     if (found == notes.end()) found = notes.insert(found, {note, {}});
-    found->second.push_back(text(guest, {"name"}));
+    found->second.push_back(guest[&api::GuestOutage::name].text());
   }
   std::string out;
   for (const auto& [note, names] : notes)
@@ -55,20 +48,21 @@ std::string down_time_notes(const json::array& guests) {
   return out.empty() ? out : "\n" + out;
 }
 
-std::string some_names(const json::array& names) {
+std::string some_names(const std::vector<Partial<std::string>>& names) {
   constexpr std::size_t kMostNamed = 4;
   std::vector<std::string> shown;
   for (std::size_t i = 0; i < std::min(names.size(), kMostNamed); ++i)
-    shown.push_back(scalar(names[i]));
+    shown.push_back(names[i].text());
   if (shown.empty()) return "none";
   const auto more = names.size() - shown.size();
   return joined(shown) + (more == 0 ? "" : " and " + std::to_string(more) + " more");
 }
 
-TextCell longest_down(const json::value& recovery) {
-  const auto bound = bound_words(recovery);
-  const auto longest = (bound.empty() ? "" : bound + " ") + span(recovery, "longest_down_ms");
-  const auto& left = field_list(recovery, "not_restarted");
+TextCell longest_down(Partial<api::ListedRecovery> recovery) {
+  const auto bound = bound_words(recovery[&api::ListedRecovery::down_bound]);
+  const auto longest = (bound.empty() ? "" : bound + " ") +
+                       span(recovery[&api::ListedRecovery::longest_down_ms].value());
+  const auto left = recovery[&api::ListedRecovery::not_restarted].items();
   if (left.empty()) return {longest};
   return {(longest == "-" ? "" : longest + "; ") + "not restarted: " + some_names(left),
           Colour::bad};
@@ -76,70 +70,71 @@ TextCell longest_down(const json::value& recovery) {
 
 }  // namespace
 
-std::string print_why(const json::value& why, const Paint& paint) {
-  const auto state = state_cell(text(why, {"state"}));
-  std::string out = text(why, {"kind"}) + " " + paint(Colour::strong, text(why, {"about"})) +
-                    " is " + paint(state.colour, state.text) + "\n";
-  const auto& chain = field_list(why, "chain");
-  const bool tellers = !chain.empty() && find(chain.front(), {"on"}) != nullptr;
+std::string print_why(Partial<api::Why> why, const Paint& paint) {
+  const auto state = state_cell(why[&api::Why::state].text());
+  std::string out = why[&api::Why::kind].text() + " " +
+                    paint(Colour::strong, why[&api::Why::about].text()) + " is " +
+                    paint(state.colour, state.text) + "\n";
+  const auto chain = why[&api::Why::chain].items();
+  const bool tellers = !chain.empty() && chain.front()[&api::WhyFact::on];
   std::vector<std::string> titles{"TIME", "SOURCE", "WHAT"};
   if (tellers) titles.insert(titles.begin() + 1, "ON");
   TextTable table(std::move(titles));
   for (const auto& link : chain) {
-    std::vector<TextCell> row{{moment(link, "at_ms", true), Colour::faint},
-                              {text(link, {"source"})},
-                              {text(link, {"what"})}};
-    if (tellers) row.insert(row.begin() + 1, TextCell{text(link, {"on"})});
+    std::vector<TextCell> row{{moment(link[&api::WhyFact::at_ms]), Colour::faint},
+                              {link[&api::WhyFact::source].text()},
+                              {link[&api::WhyFact::what].text()}};
+    if (tellers) row.insert(row.begin() + 1, TextCell{link[&api::WhyFact::on].text()});
     table.add(std::move(row));
   }
   return out + (table.empty() ? "nothing is on record about it\n" : table.print(paint));
 }
 
-std::string print_timeline(const json::value& timeline, const Paint& paint) {
-  if (!timeline.is_object()) return "no recovery is on record\n";
-  const auto* finished = find(timeline, {"finished"});
-  std::string out = "recovery " + text(timeline, {"id"}) + " of host " +
-                    paint(Colour::strong, text(timeline, {"host"})) + ", " +
-                    (find(timeline, {"proof"}) == nullptr ? "no proof yet"
-                                                          : "proof " + text(timeline, {"proof"})) +
-                    ", first sign " + moment(timeline, "first_sign", true);
-  if (finished != nullptr && finished->is_bool())
-    out += finished->get_bool() ? ", finished" : ", " + paint(Colour::warning, "still going on");
+std::string print_timeline(Partial<api::Timeline> timeline, const Paint& paint) {
+  if (!timeline.json().is_object()) return "no recovery is on record\n";
+  const auto proof = timeline[&api::Timeline::proof];
+  std::string out = "recovery " + timeline[&api::Timeline::id].text() + " of host " +
+                    paint(Colour::strong, timeline[&api::Timeline::host].text()) + ", " +
+                    (proof ? "proof " + proof.text() : "no proof yet") + ", first sign " +
+                    moment(timeline[&api::Timeline::first_sign]);
+  if (const auto finished = timeline[&api::Timeline::finished].value())
+    out += *finished ? ", finished" : ", " + paint(Colour::warning, "still going on");
   out += "\n";
-  if (find(timeline, {"cause_text"}) != nullptr)
-    out += "cause: " + text(timeline, {"cause_text"}) + "\n";
+  if (timeline[&api::Timeline::cause_text])
+    out += "cause: " + timeline[&api::Timeline::cause_text].text() + "\n";
   TextTable steps({"AFTER", "ON", "WHAT", "DETAIL"});
-  for (const auto& step : field_list(timeline, "steps")) {
-    const auto detail = text(step, {find(step, {"text"}) != nullptr ? "text" : "detail"});
+  for (const auto& step : timeline[&api::Timeline::steps].items()) {
+    const auto plain = step[&api::TimelineStep::text];
     steps.add({{offset(step), Colour::none, true},
-               {text(step, {"on"})},
-               {text(step, {"what"})},
-               {detail == "-" ? "" : detail}});
+               {step[&api::TimelineStep::on].text()},
+               {step[&api::TimelineStep::what].text()},
+               {(plain ? plain : step[&api::TimelineStep::detail]).text("")}});
   }
   if (!steps.empty()) out += "\n" + steps.print(paint);
   TextTable guests({"GUEST", "FROM", "TO", "DOWN", "RESULT"});
-  for (const auto& guest : field_list(timeline, "guests"))
-    guests.add({{text(guest, {"name"})},
-                {text(guest, {"from"})},
-                {text(guest, {"to"})},
-                {span(guest, "down_ms"), Colour::none, true},
-                state_cell(text(guest, {"result"}))});
+  for (const auto& guest : timeline[&api::Timeline::guests].items())
+    guests.add({{guest[&api::GuestOutage::name].text()},
+                {guest[&api::GuestOutage::from].text()},
+                {guest[&api::GuestOutage::to].text()},
+                {span(guest[&api::GuestOutage::down_ms].value()), Colour::none, true},
+                state_cell(guest[&api::GuestOutage::result].text())});
   if (!guests.empty()) out += "\n" + guests.print(paint);
-  return out + down_time_notes(field_list(timeline, "guests"));
+  return out + down_time_notes(timeline[&api::Timeline::guests].items());
 }
 
-std::string print_timeline_list(const json::value& list, const Paint& paint) {
+std::string print_timeline_list(Partial<std::vector<api::ListedRecovery>> list,
+                                const Paint& paint) {
   constexpr std::size_t kIdDigits = 12;
-  if (!list.is_array() || list.get_array().empty()) return "no recovery is on record\n";
+  if (list.items().empty()) return "no recovery is on record\n";
   TextTable table({"ID", "WHEN", "HOST", "CAUSE", "PROOF", "GUESTS", "LONGEST DOWN"});
-  for (const auto& recovery : list.get_array()) {
-    const auto when = moment(recovery, "first_sign", true);
-    table.add({{text(recovery, {"id"}).substr(0, kIdDigits)},
+  for (const auto& recovery : list.items()) {
+    const auto when = moment(recovery[&api::ListedRecovery::first_sign]);
+    table.add({{recovery[&api::ListedRecovery::id].text().substr(0, kIdDigits)},
                {when.substr(0, when.rfind('.'))},
-               {text(recovery, {"host"})},
-               {text(recovery, {"cause"})},
-               {text(recovery, {"proof"})},
-               {some_names(field_list(recovery, "guests"))},
+               {recovery[&api::ListedRecovery::host].text()},
+               {recovery[&api::ListedRecovery::cause].text()},
+               {recovery[&api::ListedRecovery::proof].text()},
+               {some_names(recovery[&api::ListedRecovery::guests].items())},
                longest_down(recovery)});
   }
   return table.print(paint);

@@ -1,15 +1,15 @@
 // The results of `why` and `timeline` as text. Pure.
 #pragma once
 
-#include <boost/json/value.hpp>
 #include <string>
 
-#include "libha/base/text/table.hpp"
+#include "agents/wardomctl/partial.hpp"
+#include "libha/api/timeline.hpp"
 
 namespace wardom::ctl {
 
-std::string print_why(const boost::json::value& why, const Paint& paint);
-std::string print_timeline(const boost::json::value& timeline, const Paint& paint);
-std::string print_timeline_list(const boost::json::value& list, const Paint& paint);
+std::string print_why(Partial<api::Why> why, const Paint& paint);
+std::string print_timeline(Partial<api::Timeline> timeline, const Paint& paint);
+std::string print_timeline_list(Partial<std::vector<api::ListedRecovery>> list, const Paint& paint);
 
 }  // namespace wardom::ctl

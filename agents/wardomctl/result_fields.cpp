@@ -21,58 +21,28 @@ std::string number_text(double value) {
 
 }  // namespace
 
-const json::value* find(const json::value& from, std::initializer_list<const char*> path) {
-  const auto* at = &from;
-  for (const auto* key : path) {
-    const auto* object = at->if_object();
-    at = object == nullptr ? nullptr : object->if_contains(key);
-    if (at == nullptr) return nullptr;
-  }
-  return at->is_null() ? nullptr : at;
-}
-
-std::string scalar(const json::value& value) {
-  if (value.is_string()) return value.get_string().empty() ? "-" : printable(value.get_string());
+std::string scalar(const json::value& value, const char* none) {
+  if (value.is_string()) return value.get_string().empty() ? none : printable(value.get_string());
   if (value.is_bool()) return value.get_bool() ? "yes" : "no";
   if (value.is_int64()) return std::to_string(value.get_int64());
   if (value.is_uint64()) return std::to_string(value.get_uint64());
   if (value.is_double()) return number_text(value.get_double());
-  if (value.is_null()) return "-";
+  if (value.is_null()) return none;
   return printable(json::serialize(value));
 }
 
-std::string text(const json::value& from, std::initializer_list<const char*> path) {
-  const auto* value = find(from, path);
-  return value == nullptr ? "-" : scalar(*value);
-}
+std::string span(std::optional<std::int64_t> ms) { return ms ? span_text(*ms) : "-"; }
 
-std::optional<std::int64_t> whole(const json::value& from, const char* key) {
-  const auto* value = find(from, {key});
-  if (value == nullptr) return std::nullopt;
-  if (value->is_int64()) return value->get_int64();
-  if (value->is_double()) return static_cast<std::int64_t>(value->get_double());
-  return std::nullopt;
-}
-
-std::string span(const json::value& from, const char* key) {
-  const auto ms = whole(from, key);
-  return ms ? span_text(*ms) : "-";
-}
-
-std::string memory_text(const json::value& guest) {
-  const auto mib = whole(guest, "memory_mib");
+std::string memory_text(std::optional<std::uint64_t> mib) {
   if (!mib) return "-";
   if (*mib >= 1024 && *mib % 1024 == 0) return std::to_string(*mib / 1024) + " GiB";
   return std::to_string(*mib) + " MiB";
 }
 
-TextCell signal_cell(const json::value& from, std::initializer_list<const char*> path) {
-  const auto* value = find(from, path);
-  if (value == nullptr) return {"-", Colour::faint};
-  const auto word = value->is_bool() ? (value->get_bool() ? "up" : "down") : scalar(*value);
+TextCell signal_cell(const std::string& word) {
   if (word == "up" || word == "on" || word == "ok" || word == "alive") return {word, Colour::good};
   if (word == "down" || word == "off" || word == "silent") return {word, Colour::bad};
-  return {word, Colour::warning};
+  return {word, word == "-" ? Colour::faint : Colour::warning};
 }
 
 TextCell state_cell(const std::string& state) {

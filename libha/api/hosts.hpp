@@ -61,15 +61,19 @@ struct LeavingGuest {
 };
 BOOST_DESCRIBE_STRUCT(LeavingGuest, (), (name, manager, stays))
 
-struct HostMaintenance {
+struct MaintenanceOrder {
   bool on{false};  // false: it is over, and the guests come home
   bool restart{false};
   WallTime since_ms{};
   std::string by{};
+};
+BOOST_DESCRIBE_STRUCT(MaintenanceOrder, (), (on, restart, since_ms, by))
+
+struct HostMaintenance : MaintenanceOrder {
   bool deferred{false};
   std::vector<LeavingGuest> leaving{};
 };
-BOOST_DESCRIBE_STRUCT(HostMaintenance, (), (on, restart, since_ms, by, deferred, leaving))
+BOOST_DESCRIBE_STRUCT(HostMaintenance, (MaintenanceOrder), (deferred, leaving))
 inline void json_keys(mapping::Keys<HostMaintenance>& keys) {
   keys.may_lack(&HostMaintenance::deferred);
 }

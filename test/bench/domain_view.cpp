@@ -71,8 +71,8 @@ int main(int argc, char** argv) {
   core::Now now{};
   daemon::LiveViews views(config, config.hosts[0], [&] { return sight; }, [&] { return now; }, {});
   std::string line;
-  const auto ask = [&](const boost::json::object& request) {
-    views.domain(request, [&](const auto& reply) { line = control::reply_line(reply); });
+  const auto ask = [&](const api::PollRequest& request) {
+    views.domain({request, {}, [&](const auto& reply) { line = control::reply_line(reply); }});
   };
   boost::json::object figures{{"first_rendering_ms", cpu_ms_each(1, [&] { ask({}); })}};
   const auto result = boost::json::parse(line).at("result");
@@ -82,7 +82,7 @@ int main(int argc, char** argv) {
   figures["whole_reply_ms"] = cpu_ms_each(kRequests, [&] { ask({}); });
   figures["rendering_ms"] = cpu_ms_each(kRequests, [&] {
     now.at = now.at + daemon::kDomainRenderingLife;
-    ask({{"stamp", result.at("stamp")}});
+    ask({result.at("stamp").as_string().c_str()});
   });
   std::cout << figures << "\n";
 }

@@ -123,7 +123,7 @@ struct Recorded : Site {
     const auto& outage = incident.guests.front();
     const auto true_ms = whole_ms(*restarted - worked);
     CHECK(std::string(to_text(incident.cause)) == to_text(cause));
-    CHECK(std::string(to_text(outage.since.bound)) == to_text(bound));
+    CHECK(outage.since.bound == bound);
     CHECK(*outage.down_ms() >= true_ms - kSkewMs);
     CHECK(*outage.down_ms() <= true_ms + over_ms);
   }

@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "agents/wardomctl/command.hpp"
-#include "agents/wardomctl/result_fields.hpp"
 #include "agents/wardomctl/top/picture.hpp"
 #include "agents/wardomctl/top/screen.hpp"
 
@@ -35,8 +34,9 @@ class Feed {
     const auto now = std::chrono::steady_clock::now();
     if (!pending_.valid() && now >= due_) {
       due_ = now + kPollInterval;
-      pending_ = std::async(std::launch::async, [this, stamp = field_text(domain_, "stamp")] {
-        return ask(socket_, {{"do", "domain"}, {"stamp", stamp}}, kAnswerTimeout);
+      const auto stamp = Partial<api::ViewStamp>(domain_)[&api::ViewStamp::stamp];
+      pending_ = std::async(std::launch::async, [this, known = stamp.text("")] {
+        return ask(socket_, api::request_of<api::PollDomain>({known}), kAnswerTimeout);
       });
     }
     if (!pending_.valid() || pending_.wait_for(kKeyTimeout) != std::future_status::ready)
@@ -57,8 +57,9 @@ class Feed {
       return;
     }
     error_.reset();
-    now_ms_ = whole(answer.result, "now_ms").value_or(now_ms_);
-    if (find(answer.result, {"unchanged"}) == nullptr) domain_ = std::move(answer.result);
+    const Partial<api::UnchangedDomain> reply(answer.result);
+    if (const auto now = reply[&api::ViewStamp::now_ms].value()) now_ms_ = now->ms;
+    if (!reply[&api::UnchangedDomain::unchanged]) domain_ = std::move(answer.result);
   }
 
   std::string socket_;
@@ -69,13 +70,14 @@ class Feed {
   std::future<control::Answer> pending_;  // the last: its work uses what is above
 };
 
-std::string print_once(const boost::json::value& domain, const Paint& paint) {
-  const auto picture = draw(domain, whole(domain, "now_ms").value_or(0), {}, kHelpColumns);
+std::string print_once(Partial<api::LiveDomain> domain, const Paint& paint) {
+  const auto now = domain[&api::ViewStamp::now_ms].value().value_or(WallTime{});
+  const auto picture = draw(domain, now.ms, {}, kHelpColumns);
   return painted(picture.head, paint) + painted(picture.body, paint);
 }
 
 int watch(const std::string& socket) {
-  auto first = ask(socket, {{"do", "domain"}}, kAskPatience);
+  auto first = ask(socket, api::request_of<api::PollDomain>({}), kAskPatience);
   if (first.exit_code != kDone) return fail(first.exit_code, first.error);
   Feed feed(socket, std::move(first));
   const auto opened = Screen::open();
@@ -100,13 +102,13 @@ struct Options {
 void add_top_command(CLI::App& app, const std::string& socket, int& exit_code) {
   auto* command = app.add_subcommand("top", "The domain live: problems, hosts with load, guests");
   const auto options = std::make_shared<top::Options>();
-  add_json_flag(*command, options->as_json);
+  add_json_flag<api::LiveDomain>(*command, options->as_json);
   command->add_flag("--once", options->once, "Print the view and end, as without a terminal");
   command->callback([&socket, &exit_code, options] {
     const bool terminal = ::isatty(STDIN_FILENO) == 1 && ::isatty(STDOUT_FILENO) == 1;
     exit_code = terminal && !options->once && !options->as_json
                     ? top::watch(socket)
-                    : show(socket, options->as_json, {{"do", "domain"}}, top::print_once);
+                    : show_view<api::PollDomain>(socket, options->as_json, {}, top::print_once);
   });
 }
 

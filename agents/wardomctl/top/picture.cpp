@@ -1,29 +1,29 @@
 #include "agents/wardomctl/top/picture.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <iterator>
 #include <limits>
+#include <optional>
 #include <sstream>
 #include <utility>
 
-#include "agents/wardomctl/command.hpp"
-#include "agents/wardomctl/result_fields.hpp"
 #include "libha/base/input/text.hpp"
 
 namespace wardom::ctl::top {
 namespace {
 
-namespace json = boost::json;
+using api::DomainGuest;
+using api::DomainHost;
+using api::LiveDomain;
 
 constexpr std::size_t kProblemsOnFirstPage = 3;
 constexpr std::size_t kLabelColumns = 10;
 constexpr std::size_t kLeastTextColumns = 20;
-constexpr std::int64_t kHighPercent = 90;
+constexpr std::uint64_t kHighPercent = 90;
 
 struct Row {
   std::vector<TextCell> cells;
-  std::int64_t load{0};
+  std::optional<std::uint64_t> load;
 };
 
 bool matches(const std::string& words, const std::string& filter) {
@@ -64,81 +64,84 @@ void add_labelled(std::vector<TextLine>& lines, TextCell label, const std::strin
   }
 }
 
-void add_problems(std::vector<TextLine>& lines, const json::value& domain, const Choice& choice,
+void add_problems(std::vector<TextLine>& lines, Partial<LiveDomain> domain, const Choice& choice,
                   std::size_t columns) {
   const auto most =
       choice.page == Page::all ? kProblemsOnFirstPage : std::numeric_limits<std::size_t>::max();
-  const auto& problems = field_list(domain, "problems");
+  const auto problems = domain[&LiveDomain::problems].items();
   lines.emplace_back();
   if (problems.empty()) lines.push_back({{"no problems", Colour::good}});
   std::size_t count = 0;
   for (const auto& problem : problems) {
-    const auto where = field_text(problem, "where");
-    const auto what = (where.empty() ? "" : where + ": ") + field_text(problem, "what");
+    const auto where = problem[&api::RatedProblem::where].text("");
+    const auto what =
+        (where.empty() ? "" : where + ": ") + problem[&api::RatedProblem::what].text("");
     if (!matches(what, choice.filter) || ++count > most) continue;
-    const auto severity = field_text(problem, "severity");
+    const auto severity = problem[&api::RatedProblem::severity].text("");
     const auto lesser = severity == "warning" ? Colour::warning : Colour::faint;
     add_labelled(lines, {severity, severity == "critical" ? Colour::bad : lesser}, what, columns);
-    add_labelled(lines, {"      do", Colour::strong}, field_text(problem, "do"), columns);
+    add_labelled(lines, {"      do", Colour::strong}, problem[&api::RatedProblem::do_].text(""),
+                 columns);
   }
   if (count > most)
     lines.push_back({{"and " + std::to_string(count - most) + " more: `wardomctl status`, or p"}});
 }
 
-TextCell percent_cell(const json::value& host, const char* key) {
-  const auto* load = find(host, {"load"});
-  const auto percent = load == nullptr ? std::nullopt : whole(*load, key);
+TextCell percent_cell(std::optional<std::uint64_t> percent) {
   if (!percent) return {"-", Colour::faint, true};
   return {std::to_string(*percent) + "%", *percent >= kHighPercent ? Colour::warning : Colour::none,
           true};
 }
 
-std::vector<Row> host_rows(const json::value& domain) {
+std::vector<Row> host_rows(Partial<LiveDomain> domain) {
   std::vector<Row> rows;
-  for (const auto& host : field_list(domain, "hosts")) {
-    const auto* load = find(host, {"load"});
-    rows.push_back(
-        {{{text(host, {"name"})},
-          state_cell(text(host, {"state"})),
-          signal_cell(host, {"links", "mgmt"}),
-          signal_cell(host, {"links", "storage"}),
-          signal_cell(host, {"disk"}),
-          signal_cell(host, {"power"}),
-          health_state_cell(text(host, {"health"}), text(host, {"health_in_force"}) == "yes"),
-          percent_cell(host, "cpu_percent"),
-          percent_cell(host, "memory_percent"),
-          {text(host, {"guests"}), Colour::none, true}},
-         load == nullptr ? -1 : whole(*load, "cpu_percent").value_or(-1)});
+  for (const auto& host : domain[&LiveDomain::hosts].items()) {
+    const auto load = host[&DomainHost::load];
+    rows.push_back({{{host[&DomainHost::name].text()},
+                     state_cell(host[&DomainHost::state].text()),
+                     signal_cell(host[&DomainHost::links][&api::Links::mgmt].text()),
+                     signal_cell(host[&DomainHost::links][&api::Links::storage].text()),
+                     signal_cell(host[&DomainHost::disk].text()),
+                     signal_cell(host[&DomainHost::power].text()),
+                     health_state_cell(host[&DomainHost::health].text(),
+                                       host[&DomainHost::health_in_force].is(true)),
+                     percent_cell(load[&api::DomainHostLoad::cpu_percent].value()),
+                     percent_cell(load[&api::DomainHostLoad::memory_percent].value()),
+                     {host[&DomainHost::guests].text(), Colour::none, true}},
+                    load[&api::DomainHostLoad::cpu_percent].value()});
   }
   return rows;
 }
 
-std::vector<Row> guest_rows(const json::value& domain) {
-  const auto& migrations = field_list(domain, "migrations");
+std::vector<Row> guest_rows(Partial<LiveDomain> domain) {
+  const auto migrations = domain[&LiveDomain::migrations].items();
   std::vector<Row> rows;
-  for (const auto& guest : field_list(domain, "guests")) {
-    const auto uuid = text(guest, {"uuid"});
-    const auto* migration = std::ranges::find_if(
-        migrations, [&](const json::value& one) { return text(one, {"uuid"}) == uuid; });
-    rows.push_back({{{text(guest, {"name"})},
-                     {text(guest, {"owner"})},
-                     state_cell(text(guest, {"state"})),
-                     {text(guest, {"vcpus"}), Colour::none, true},
-                     {memory_text(guest), Colour::none, true},
-                     migration == migrations.end()
-                         ? TextCell{}
-                         : TextCell{"to " + text(*migration, {"to"}), Colour::warning}},
-                    whole(guest, "memory_mib").value_or(0)});
+  for (const auto& guest : domain[&LiveDomain::guests].items()) {
+    const auto uuid = guest[&DomainGuest::uuid].text();
+    const auto migration = std::ranges::find_if(
+        migrations, [&](auto one) { return one[&api::DomainMigration::uuid].text() == uuid; });
+    rows.push_back(
+        {{{guest[&DomainGuest::name].text()},
+          {guest[&DomainGuest::owner].text()},
+          state_cell(guest[&DomainGuest::state].text()),
+          {guest[&DomainGuest::vcpus].text(), Colour::none, true},
+          {memory_text(guest[&DomainGuest::memory_mib].value()), Colour::none, true},
+          migration == migrations.end()
+              ? TextCell{}
+              : TextCell{"to " + (*migration)[&api::DomainMigration::to].text(), Colour::warning}},
+         guest[&DomainGuest::memory_mib].value()});
   }
   return rows;
 }
 
 // "2 of 3 hosts alive"
-std::string count_text(const json::value& domain, const char* list, const char* state) {
-  const auto& all = field_list(domain, list);
+template <class Item, class State>
+std::string count_text(Partial<std::vector<Item>> list, const char* noun, State state) {
+  const auto all = list.items();
   const auto some =
-      std::ranges::count_if(all, [&](const auto& one) { return text(one, {"state"}) == state; });
-  return std::to_string(some) + " of " + std::to_string(all.size()) + " " + list + " " + state;
+      std::ranges::count_if(all, [&](auto one) { return one[&Item::state].is(state); });
+  return std::to_string(some) + " of " + std::to_string(all.size()) + " " + noun + " " +
+         api::word_of(state);
 }
 
 std::string time_text(std::int64_t wall_ms) {
@@ -146,30 +149,33 @@ std::string time_text(std::int64_t wall_ms) {
   return time.substr(0, time.find('.'));
 }
 
-std::vector<TextLine> head_of(const json::value& domain, std::int64_t now_ms) {
-  TextLine first{{time_text(now_ms) + " on " + text(domain, {"self"}) + ": domain "},
-                 {text(domain, {"domain"}), Colour::strong}};
-  TextLine second{{count_text(domain, "hosts", "alive")}};
-  if (text(domain, {"volume_read"}) == "no") {
+std::vector<TextLine> head_of(Partial<LiveDomain> domain, std::int64_t now_ms) {
+  TextLine first{{time_text(now_ms) + " on " + domain[&LiveDomain::self].text() + ": domain "},
+                 {domain[&LiveDomain::domain].text(), Colour::strong}};
+  TextLine second{{count_text(domain[&LiveDomain::hosts], "hosts", api::HostState::alive)}};
+  if (domain[&LiveDomain::volume_read].is(false)) {
     first.push_back({", without the state volume: decider and guests are not known", Colour::bad});
     return {first, second};
   }
-  first.push_back({", decider " + field_text(domain, "decider", "none") + ", "});
-  first.push_back(text(domain, {"armed"}) == "yes"
+  first.push_back({", decider " + domain[&LiveDomain::decider].text("none") + ", "});
+  first.push_back(domain[&LiveDomain::armed].is(true)
                       ? TextCell{"armed"}
                       : TextCell{"disarmed: nothing is restarted", Colour::warning});
-  if (text(domain, {"hold"}) == "yes") first.push_back({", leases on hold", Colour::warning});
-  second.push_back({", " + count_text(domain, "guests", "running")});
-  if (const auto migrating = field_list(domain, "migrations").size(); migrating > 0)
+  if (domain[&LiveDomain::hold].is(true)) first.push_back({", leases on hold", Colour::warning});
+  second.push_back(
+      {", " + count_text(domain[&LiveDomain::guests], "guests", api::GuestState::running)});
+  if (const auto migrating = domain[&LiveDomain::migrations].items().size(); migrating > 0)
     second.push_back({", " + std::to_string(migrating) + " migrating"});
-  if (text(domain, {"recovery", "finished"}) == "no")
-    second.push_back({", recovering " + text(domain, {"recovery", "host"}), Colour::warning});
+  const auto recovery = domain[&LiveDomain::recovery];
+  if (recovery[&api::NewestRecovery::finished].is(false))
+    second.push_back(
+        {", recovering " + recovery[&api::NewestRecovery::host].text(), Colour::warning});
   return {first, second};
 }
 
 }  // namespace
 
-Picture draw(const json::value& domain, std::int64_t now_ms, const Choice& choice,
+Picture draw(Partial<LiveDomain> domain, std::int64_t now_ms, const Choice& choice,
              std::size_t columns) {
   Picture picture{head_of(domain, now_ms), {}};
   const auto shows = [&](Page page) { return choice.page == Page::all || choice.page == page; };

@@ -1,12 +1,13 @@
 // What `wardomctl top` shows of wardomd's view `domain`, as lines of coloured text. Pure.
 #pragma once
 
-#include <boost/json/value.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
 
+#include "agents/wardomctl/partial.hpp"
+#include "libha/api/domain_views.hpp"
 #include "libha/base/text/table.hpp"
 
 namespace wardom::ctl::top {
@@ -25,7 +26,7 @@ struct Picture {
 };
 
 // `now_ms`: when wardomd last confirmed `domain`. Problems are wrapped at `columns`.
-Picture draw(const boost::json::value& domain, std::int64_t now_ms, const Choice& choice,
+Picture draw(Partial<api::LiveDomain> domain, std::int64_t now_ms, const Choice& choice,
              std::size_t columns);
 // In place of the domain while wardomd gives no answer.
 Picture draw_failure(const std::string& error, std::int64_t last_answer_ms, std::size_t columns);

@@ -1,7 +1,6 @@
 #include "libha/features/status/domain_view.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <string_view>
 #include <tuple>
 #include <utility>
@@ -17,32 +16,25 @@
 namespace wardom::daemon {
 namespace {
 
-namespace json = boost::json;
-
-json::value shown_load(const Load& load) {
-  if (load.memory_total_mib == 0) return nullptr;
+std::optional<api::DomainHostLoad> shown_load(const Load& load) {
+  if (load.memory_total_mib == 0) return std::nullopt;
   const auto used = load.memory_total_mib - std::min(load.memory_free_mib, load.memory_total_mib);
-  return json::object{{"cpu_percent", (load.cpu_permille + 5) / 10},
-                      {"cpus", load.cpus},
-                      {"memory_percent", (used * 1000 / load.memory_total_mib + 5) / 10},
-                      {"memory_total_mib", load.memory_total_mib}};
+  return api::DomainHostLoad{.cpu_percent = (load.cpu_permille + 5) / 10,
+                             .cpus = load.cpus,
+                             .memory_percent = (used * 1000 / load.memory_total_mib + 5) / 10,
+                             .memory_total_mib = load.memory_total_mib};
 }
 
-json::value shown_maintenance(const std::optional<Maintenance>& word) {
-  if (!word) return nullptr;
-  return json::object{{"on", word->on},
-                      {"restart", word->restart},
-                      {"since_ms", word->since.ms},
-                      {"by", input::as_utf8(word->by)}};
+std::optional<api::MaintenanceOrder> shown_maintenance(const std::optional<Maintenance>& word) {
+  if (!word) return std::nullopt;
+  return api::MaintenanceOrder{word->on, word->restart, word->since, input::as_utf8(word->by)};
 }
 
-json::value newest_recovery(const Sight& sight, const Names& names) {
+std::optional<api::NewestRecovery> newest_recovery(const Sight& sight, const Names& names) {
   const auto* recovery = sight.loop.book().last();
-  if (recovery == nullptr) return nullptr;
-  return json::object{{"id", to_hex(recovery->id)},
-                      {"host", names.host(recovery->victim())},
-                      {"finished", recovery->finished},
-                      {"steps", recovery->steps.size()}};
+  if (recovery == nullptr) return std::nullopt;
+  return api::NewestRecovery{recovery->id, names.host_name(recovery->victim()), recovery->finished,
+                             recovery->steps.size()};
 }
 
 }  // namespace
@@ -63,28 +55,25 @@ RenderedDomain DomainView::render(const StatusContext& sight) {
   std::ranges::stable_sort(rendered.problems, {}, &site::Problem::severity);
   rendered.hold =
       std::ranges::count(rendered.problems, ("volume-held"_problem).name, &site::Problem::id) > 0;
-  json::array problems;
-  for (const auto& problem : rendered.problems) problems.push_back(site::to_json(problem));
-  json::object fields{{"cluster", sight.config.cluster.name},
-                      {"domain", sight.config.find_domain(sight.self.domain)->name},
-                      {"self", sight.self.name},
-                      {"decider", names.host(member.lock(now).decider)},
-                      {"lock_version", member.version().value},
-                      {"level", member.level().value},
-                      {"armed", !member.disarmed().has_value()},
-                      {"disarmed", mapping::write(disarmed_object(member))},
-                      {"hold", rendered.hold},
-                      {"volume_read", member.ready()},
-                      {"split_groups", mapping::write(split_groups(names, member))},
-                      {"tolerate", sight.config.placement.policy.tolerate},
-                      {"tolerated", sight.tolerated ? json::value(*sight.tolerated) : nullptr},
-                      {"migrations", migrations_},
-                      {"recovery", newest_recovery(sight, names)}};
-  fields["hosts"] = host_list(sight, hosts);
-  fields["problems"] = std::move(problems);
-  const auto text = json::serialize(fields);
-  rendered.fields.reserve(text.size() + guests.size());
-  rendered.fields.append(text, 1, text.size() - 2).append(guests);
+  api::DomainFields fields{.cluster = sight.config.cluster.name,
+                           .domain = sight.config.find_domain(sight.self.domain)->name,
+                           .self = sight.self.name,
+                           .decider = names.host_name(member.lock(now).decider),
+                           .lock_version = member.version(),
+                           .level = member.level().value,
+                           .armed = !member.disarmed().has_value(),
+                           .disarmed = disarmed_object(member),
+                           .hold = rendered.hold,
+                           .volume_read = member.ready(),
+                           .split_groups = split_groups(names, member),
+                           .tolerate = sight.config.placement.policy.tolerate,
+                           .tolerated = sight.tolerated,
+                           .migrations = migrations_,
+                           .recovery = newest_recovery(sight, names),
+                           .hosts = host_list(sight, hosts)};
+  for (const auto& problem : rendered.problems)
+    fields.problems.push_back(site::rated_problem(problem));
+  rendered.fields = site::serialized_fields(fields) + guests;
   return rendered;
 }
 
@@ -98,22 +87,22 @@ void DomainView::keep_guests(const Sight& sight) {
   for (auto& view : guests_by_name(sight)) {
     auto& entry = view.entry;
     std::string().swap(entry.xml);
-    json::object guest{{"name", input::as_utf8(entry.name)}, {"uuid", to_uuid(entry.guest)}};
+    const api::DomainGuest guest{.name = input::as_utf8(entry.name),
+                                 .uuid = entry.guest,
+                                 .owner = names.host_name(view.owner),
+                                 .wanted = entry.wanted,
+                                 .manager = entry.manager,
+                                 .memory_mib = entry.memory_kib / 1024,
+                                 .vcpus = entry.vcpus};
     if (entry.hand_over && view.owner != kNoHost) {
       const bool arrives = entry.phase == GuestPhase::claimed_incoming;
-      migrations_.push_back(
-          json::object{{"guest", guest.at("name")},
-                       {"uuid", guest.at("uuid")},
-                       {"from", names.host(arrives ? entry.hand_over->other : view.owner)},
-                       {"to", names.host(arrives ? view.owner : entry.hand_over->other)}});
+      migrations_.push_back({.guest = guest.name,
+                             .uuid = guest.uuid,
+                             .from = names.host_name(arrives ? entry.hand_over->other : view.owner),
+                             .to = names.host_name(arrives ? view.owner : entry.hand_over->other)});
     }
-    guest["owner"] = names.host(view.owner);
-    guest["wanted"] = entry.wanted == Wanted::running ? "running" : "stopped";
-    guest["manager"] = entry.manager == Manager::pacemaker ? "pacemaker" : "wardom";
-    guest["memory_mib"] = entry.memory_kib / 1024;
-    guest["vcpus"] = entry.vcpus;
-    auto head = json::serialize(guest);
-    head.replace(head.size() - 1, 1, R"(,"state":")");
+    auto head = boost::json::serialize(mapping::write(guest));
+    head.erase(head.rfind(api::word_of(guest.state)));
     ++guest_counts_[view.owner];
     guests_.push_back({std::move(view), std::move(head)});
   }
@@ -136,7 +125,7 @@ void DomainView::keep_loads(const Sight& sight, const std::vector<core::HostView
 // As a field that follows others.
 std::string DomainView::guest_list(const Sight& sight, LostGuests& lost) {
   using api::GuestState;
-  std::string list = R"(,"guests":[)";
+  std::string list = "," + site::serialized_key(&api::LiveDomain::guests) + "[";
   list.reserve(guests_.empty() ? 0 : guests_.size() * (guests_.front().head.size() + 32));
   for (auto& guest : guests_) {
     auto& view = guest.view;
@@ -156,31 +145,31 @@ std::string DomainView::guest_list(const Sight& sight, LostGuests& lost) {
   return list;
 }
 
-json::array DomainView::host_list(const Sight& sight,
-                                  const std::vector<core::HostView>& hosts) const {
+std::vector<api::DomainHost> DomainView::host_list(const Sight& sight,
+                                                   const std::vector<core::HostView>& hosts) const {
   const auto& member = sight.loop.member();
   const Names names(sight.config, member);
+  const auto link = [](bool up) { return up ? api::LinkState::up : api::LinkState::down; };
   auto health = health_by_host(sight);
-  json::array list;
+  std::vector<api::DomainHost> list;
   for (const auto& view : hosts) {
     const auto state = view.judged.state;
     const bool well = state == core::HostState::alive || state == core::HostState::maintenance;
     const auto load = loads_.find(view.host);
     const auto guests = guest_counts_.find(view.host);
     const bool heard = load != loads_.end() && (view.mgmt || view.storage);
-    list.push_back(json::object{{"name", names.host(view.host)},
-                                {"id", view.host.value},
-                                {"state", core::to_text(state)},
-                                {"because", well ? "" : names.in_text(view.judged.because())},
-                                {"links", json::object{{"mgmt", view.mgmt ? "up" : "down"},
-                                                       {"storage", view.storage ? "up" : "down"}}},
-                                {"disk", view.disk ? "ok" : "silent"},
-                                {"power", mapping::write(power_word(power_of(sight, view)))},
-                                {"health", api::word_of(health[view.host].state)},
-                                {"health_in_force", health[view.host].in_force},
-                                {"maintenance", shown_maintenance(member.maintenance(view.host))},
-                                {"load", heard ? shown_load(load->second) : nullptr},
-                                {"guests", guests == guest_counts_.end() ? 0 : guests->second}});
+    list.push_back({.name = names.host_text(view.host),
+                    .id = view.host,
+                    .state = state,
+                    .because = well ? "" : names.in_text(view.judged.because()),
+                    .links = {link(view.mgmt), link(view.storage)},
+                    .disk = view.disk ? api::DiskState::ok : api::DiskState::silent,
+                    .power = power_word(power_of(sight, view)),
+                    .health = health[view.host].state,
+                    .health_in_force = health[view.host].in_force,
+                    .maintenance = shown_maintenance(member.maintenance(view.host)),
+                    .load = heard ? shown_load(load->second) : std::nullopt,
+                    .guests = guests == guest_counts_.end() ? 0 : guests->second});
   }
   return list;
 }

@@ -1,8 +1,6 @@
 // The result of the request `domain` (docs/internals/console-views.md). On the loop's thread.
 #pragma once
 
-#include <boost/json/array.hpp>
-#include <boost/json/value.hpp>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -11,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "libha/api/domain_views.hpp"
 #include "libha/features/domains/site/problem.hpp"
 #include "libha/features/status/problems.hpp"
 #include "libha/features/status/views.hpp"
@@ -40,15 +39,15 @@ class DomainView {
   void keep_guests(const Sight& sight);
   void keep_loads(const Sight& sight, const std::vector<core::HostView>& hosts);
   std::string guest_list(const Sight& sight, LostGuests& lost);
-  [[nodiscard]] boost::json::array host_list(const Sight& sight,
-                                             const std::vector<core::HostView>& hosts) const;
+  [[nodiscard]] std::vector<api::DomainHost> host_list(
+      const Sight& sight, const std::vector<core::HostView>& hosts) const;
   [[nodiscard]] site::Problem rated(const Sight& sight, wire::ShownProblem problem) const;
 
   // What changes only with the state volume's records.
   std::optional<std::uint64_t> board_revision_;
   std::vector<KeptGuest> guests_;  // by name
   std::map<HostId, std::size_t> guest_counts_;
-  boost::json::array migrations_;
+  std::vector<api::DomainMigration> migrations_;
 
   std::optional<Instant> loads_read_;
   std::map<HostId, Load> loads_;

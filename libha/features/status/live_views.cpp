@@ -1,13 +1,11 @@
 #include "libha/features/status/live_views.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <iterator>
 #include <utility>
 #include <vector>
 
 #include "libha/base/input/text.hpp"
-#include "libha/base/json/fields.hpp"
 #include "libha/control/serialized_reply.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
@@ -16,23 +14,17 @@
 namespace wardom::daemon {
 namespace {
 
-namespace json = boost::json;
-
 std::string stamp_of(const std::string& text) {
   return std::to_string(std::hash<std::string>{}(text));
 }
 
 // `head`: the stamp, and what is new in every reply.
-json::value stamped_reply(const json::object& request, json::object head,
-                          const std::string& fields) {
-  if (head.at("stamp").get_string() == text_of(request, "stamp")) {
-    head["unchanged"] = true;
-    return control::reply_with(std::move(head));
-  }
-  auto result = json::serialize(head);
-  result.back() = ',';
+template <class Unchanged, class Poll, class Stamp>
+void reply_to_poll(const Call<Poll>& call, const Stamp& head, const std::string& fields) {
+  if (head.stamp == call.request.stamp) return call.reply(Unchanged{head});
+  auto result = "{" + site::serialized_fields(head) + ",";
   result.reserve(result.size() + fields.size() + 1);
-  return control::reply_with_serialized(result.append(fields).append("}"));
+  call.answer(control::reply_with_serialized(result.append(fields).append("}")));
 }
 
 wire::ShownProblem unreadable_site(const Config& config, HostId self, const std::string& error) {
@@ -46,9 +38,9 @@ std::string site_error(const SiteWatch::Seen& seen) {
                         "host, or ask another host");
 }
 
-const char* site_state(const SiteWatch::Seen& seen) {
-  if (!seen.error.empty()) return "unreadable";
-  return seen.site && seen.site->settled ? "current" : "reading";
+api::SiteState site_state(const SiteWatch::Seen& seen) {
+  if (!seen.error.empty()) return api::SiteState::unreadable;
+  return seen.site && seen.site->settled ? api::SiteState::current : api::SiteState::reading;
 }
 
 }  // namespace
@@ -69,13 +61,13 @@ void LiveViews::renew_domain() {
   domain_stamp_ = stamp_of(domain_.fields);
 }
 
-void LiveViews::domain(const json::object& request, const control::Answer& answer) {
+void LiveViews::domain(const Call<api::PollDomain>& call) {
   renew_domain();
-  answer(stamped_reply(request, {{"stamp", domain_stamp_}, {"now_ms", clock_().wall.ms}},
-                       domain_.fields));
+  reply_to_poll<api::UnchangedDomain>(call, api::ViewStamp{domain_stamp_, clock_().wall},
+                                      domain_.fields);
 }
 
-void LiveViews::whole_site(const json::object& request, const control::Answer& answer) {
+void LiveViews::whole_site(const Call<api::PollSite>& call) {
   const auto seen = watch_.look(false);
   renew_domain();
   std::string places;
@@ -92,47 +84,44 @@ void LiveViews::whole_site(const json::object& request, const control::Answer& a
     site_fields_ = site_fields(seen);
   }
   const auto now = clock_();
-  json::value age;
-  if (seen.site) age = whole_ms(now.at - seen.oldest_reading);
-  answer(stamped_reply(request, {{"stamp", site_stamp_}, {"now_ms", now.wall.ms}, {"age_ms", age}},
-                       site_fields_));
+  api::SiteStamp head{{site_stamp_, now.wall}};
+  if (seen.site) head.age_ms = whole_ms(now.at - seen.oldest_reading);
+  reply_to_poll<api::UnchangedSite>(call, head, site_fields_);
 }
 
 std::string LiveViews::site_fields(const SiteWatch::Seen& seen) const {
-  static const RenderedSite kNothing{false, {}, R"("hosts":[],"guests":[],)", {}, {}};
+  static const RenderedSite kNothing;
   const auto& site = seen.site ? *seen.site : kNothing;
-  json::array problems;
-  if (!seen.error.empty())
-    problems.push_back(site::to_json({unreadable_site(config_, self_.id, seen.error)}));
+  api::SiteFields fields{.cluster = config_.cluster.name,
+                         .self = self_.name,
+                         .domain = config_.find_domain(self_.domain)->name,
+                         .state = site_state(seen),
+                         .hold = domain_.hold,
+                         .domains = site.domains};
+  auto& problems = fields.problems;
+  if (!seen.error.empty()) {
+    fields.error = site_error(seen);
+    problems.push_back(site::rated_problem({unreadable_site(config_, self_.id, seen.error)}));
+  }
   std::vector<site::Problem> merged;
   std::ranges::merge(domain_.problems, site.problems, std::back_inserter(merged), {},
                      &site::Problem::severity, &site::Problem::severity);
   const auto shown = std::min(merged.size(), kMaxSiteProblems - problems.size());
-  for (std::size_t i = 0; i < shown; ++i) problems.push_back(site::to_json(merged[i]));
-  json::array domains;
-  for (auto domain : site.domains) {
-    if (domain.at("own") == true) domain["problems"] = site::severity_counts(domain_.problems);
-    domains.push_back(std::move(domain));
-  }
-  json::object fields{{"cluster", config_.cluster.name},
-                      {"self", self_.name},
-                      {"domain", config_.find_domain(self_.domain)->name},
-                      {"state", site_state(seen)},
-                      {"error", seen.error.empty() ? json::value() : json::value(site_error(seen))},
-                      {"hold", domain_.hold},
-                      {"problems_omitted", site.problems_omitted + merged.size() - shown}};
-  fields["domains"] = std::move(domains);
-  fields["problems"] = std::move(problems);
-  const auto text = json::serialize(fields);
-  return site.rows + text.substr(1, text.size() - 2);
+  for (std::size_t i = 0; i < shown; ++i) problems.push_back(site::rated_problem(merged[i]));
+  fields.problems_omitted = site.problems_omitted + merged.size() - shown;
+  for (auto& domain : fields.domains)
+    if (domain.own) domain.problems = site::severity_counts(domain_.problems);
+  return site::serialized_key(&api::LiveSite::hosts) + site.host_rows + "," +
+         site::serialized_key(&api::LiveSite::guests) + site.guest_rows + "," +
+         site::serialized_fields(fields);
 }
 
-void LiveViews::domain_list(const json::object& /*request*/, const control::Answer& answer) {
+void LiveViews::domain_list(const Call<api::ListDomains>& call) {
   const auto seen = watch_.look(true);
-  if (!seen.error.empty()) return answer(control::reply_error(kFailed, site_error(seen)));
+  if (!seen.error.empty()) return call.fail(kFailed, site_error(seen));
   if (!seen.site || !seen.site->settled || seen.site->domain_list.empty())
-    return answer(control::reply_error(kNotYet, "the state volume is still being read; ask again"));
-  answer(control::reply_with_serialized(seen.site->domain_list));
+    return call.fail(kNotYet, "the state volume is still being read; ask again");
+  call.answer(control::reply_with_serialized(seen.site->domain_list));
 }
 
 }  // namespace wardom::daemon

@@ -2,7 +2,6 @@
 // share one rendering. On the loop's thread.
 #pragma once
 
-#include <boost/json/object.hpp>
 #include <chrono>
 #include <functional>
 #include <optional>
@@ -24,9 +23,9 @@ class LiveViews {
   LiveViews(const Config& config, const HostConfig& self, StatusSource status,
             std::function<core::Now()> clock, site::OpenSource open);
 
-  void domain(const boost::json::object& request, const control::Answer& answer);
-  void whole_site(const boost::json::object& request, const control::Answer& answer);
-  void domain_list(const boost::json::object& request, const control::Answer& answer);
+  void domain(const Call<api::PollDomain>& call);
+  void whole_site(const Call<api::PollSite>& call);
+  void domain_list(const Call<api::ListDomains>& call);
 
  private:
   void renew_domain();

@@ -1,20 +1,14 @@
 #include "libha/features/status/metrics.hpp"
 
-#include "libha/base/json/fields.hpp"
 #include "libha/wire/step_proof.hpp"
 
 namespace wardom::daemon {
 namespace {
 
-namespace json = boost::json;
 using metric_text::head;
 using metric_text::label;
 using metric_text::number;
 using metric_text::one;
-
-std::string host_name(const json::value& host) { return text_of(host.get_object(), "name"); }
-template <class Host>
-std::string host_name(const Host& host) { return host.name; }
 
 // One line for each host: `figure` gives the labels beside the host's name, and the value.
 template <class Hosts, class Figure>
@@ -23,7 +17,7 @@ std::string each_host(const Hosts& hosts, const std::string& name, const char* h
   std::string text = head(name, "gauge", help);
   for (const auto& host : hosts) {
     const auto line = [&](const std::string& labels, double value) {
-      text += name + "{" + label("host", host_name(host)) + labels + "} " + number(value) + "\n";
+      text += name + "{" + label("host", host.name) + labels + "} " + number(value) + "\n";
     };
     figure(host, line);
   }
@@ -166,61 +160,58 @@ std::string Metrics::text(const api::Status& all) const {
   return text + down_.text("wardom_guest_down_seconds");
 }
 
-std::string health_metrics(const json::value& health, const json::value& own) {
-  const auto& hosts = health.at("hosts").get_array();
+std::string health_metrics(const api::Health& health, const api::Health& own) {
+  const auto& hosts = health.hosts;
   std::string text = head("wardom_health_mode", "gauge", "1 for this host's [health] mode.");
-  text += "wardom_health_mode{" + label("mode", text_of(health.get_object(), "mode")) + "} 1\n";
+  text += "wardom_health_mode{" + label("mode", api::word_of(health.mode)) + "} 1\n";
   text += each_host(hosts, "wardom_host_health", "1 for the health state that a host is in.",
-                    [](const json::value& host, const auto& line) {
-                      line("," + label("state", text_of(host.get_object(), "state")), 1);
+                    [](const api::HealthOfHost& host, const auto& line) {
+                      line("," + label("state", api::word_of(host.state)), 1);
                     });
   text += each_host(hosts, "wardom_host_health_in_force", "0 where that state is only advice.",
-                    [](const json::value& host, const auto& line) {
-                      line("", host.at("in_force").get_bool() ? 1 : 0);
+                    [](const api::HealthOfHost& host, const auto& line) {
+                      line("", host.in_force ? 1 : 0);
                     });
   text += one("wardom_health_shared_causes", "Faults that many hosts show at once.",
-              static_cast<double>(health.at("shared").get_array().size()));
-  const auto& self = own.at("hosts").at(0).get_object();
+              static_cast<double>(health.shared.size()));
+  const auto& self = own.hosts.at(0);
   text += one("wardom_health_collector_up", "Whether this host's wardom-health reports.",
-              text_of(self, "collector") == "running" ? 1 : 0);
+              self.collector == api::Collector::running ? 1 : 0);
   std::map<std::string, unsigned> findings;
-  for (const auto& finding : self.at("findings").get_array())
-    ++findings[label("component", text_of(finding.get_object(), "component")) + "," +
-               label("calls_for", text_of(finding.get_object(), "calls_for"))];
+  for (const auto& finding : self.findings)
+    ++findings[label("component", finding.component) + "," +
+               label("calls_for", api::word_of(finding.calls_for))];
   text += head("wardom_health_findings", "gauge", "This host's findings.");
   for (const auto& [labels, count] : findings)
     text += "wardom_health_findings{" + labels + "} " + std::to_string(count) + "\n";
-  const auto* sources = self.if_contains("sources");
-  const auto each_source = [&](const std::string& name, const char* key, const char* help) {
+  const auto each_source = [&](const std::string& name, auto count, const char* help) {
     text += head(name, "counter", help);
-    if (sources == nullptr) return;
-    for (const auto& source : sources->get_array())
-      text += name + "{" + label("source", text_of(source.get_object(), "name")) + "} " +
-              number(source.at(key).to_number<double>()) + "\n";
+    if (!self.sources) return;
+    for (const auto& source : *self.sources)
+      text += name + "{" + label("source", source.name) + "} " +
+              number(static_cast<double>(source.*count)) + "\n";
   };
-  each_source("wardom_health_source_failures_total", "failures", "Readings that have failed.");
-  each_source("wardom_health_source_rejected_total", "rejected", "Input cut short or absurd.");
+  each_source("wardom_health_source_failures_total", &health::SourceState::failures,
+              "Readings that have failed.");
+  each_source("wardom_health_source_rejected_total", &health::SourceState::rejected,
+              "Input cut short or absurd.");
   return text;
 }
 
-std::string balance_metrics(const json::object& state) {
+std::string balance_metrics(const api::BalanceState& state) {
   std::string text = head("wardom_balance_mode", "gauge", "1 for this host's [balance] mode.");
-  text += "wardom_balance_mode{" + label("mode", text_of(state, "mode")) + "} 1\n";
+  text += "wardom_balance_mode{" + label("mode", state.mode) + "} 1\n";
   text += one("wardom_balance_in_force", "0 where plans are only advice.",
-              state.at("in_force").get_bool() ? 1 : 0);
+              state.in_force ? 1 : 0);
   text += head("wardom_balance_held", "gauge", "1 for what holds balancing back.");
-  if (const auto* held = state.at("held").if_object())
-    text += "wardom_balance_held{" + label("by", text_of(*held, "by")) + "} 1\n";
-  const auto advised = [&](const char* key) {
-    const auto* advice = state.at("advice").if_object();
-    return advice == nullptr ? 0 : static_cast<double>(advice->at(key).get_array().size());
-  };
+  if (state.held) text += "wardom_balance_held{" + label("by", state.held->by) + "} 1\n";
+  const auto advice = state.advice.value_or(api::BalanceAdvice{});
   text += one("wardom_balance_planned_migrations", "In the decider's newest plan.",
-              advised("moves"));
+              static_cast<double>(advice.moves.size()));
   text += one("wardom_balance_rule_conflicts", "Broken rules that no migration can mend.",
-              advised("conflicts"));
+              static_cast<double>(advice.conflicts.size()));
   return text + one("wardom_balance_round_migrations", "Of the round under way.",
-                    static_cast<double>(state.at("round").get_array().size()));
+                    static_cast<double>(state.round.size()));
 }
 
 }  // namespace wardom::daemon

@@ -5,12 +5,12 @@
 // sums over hosts are true. One thread.
 #pragma once
 
-#include <boost/json/object.hpp>
-#include <boost/json/value.hpp>
 #include <cstdint>
 #include <map>
 #include <string>
 
+#include "libha/api/balance.hpp"
+#include "libha/api/health.hpp"
 #include "libha/api/status.hpp"
 #include "libha/core/base/ids.hpp"
 #include "libha/features/metric_text.hpp"
@@ -33,9 +33,8 @@ class Metrics {
 };
 
 // health: what domain_health() of health_views.hpp returns; own: what own_health() does.
-std::string health_metrics(const boost::json::value& health, const boost::json::value& own);
+std::string health_metrics(const api::Health& health, const api::Health& own);
 
-// state: what balance_state() of balance_views.hpp returns.
-std::string balance_metrics(const boost::json::object& state);
+std::string balance_metrics(const api::BalanceState& state);
 
 }  // namespace wardom::daemon

@@ -1,7 +1,6 @@
 #include "libha/features/status/site_watch.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <utility>
 
 #include "libha/base/proc/thread_priority.hpp"
@@ -124,9 +123,9 @@ RenderedSite SiteWatch::render(const site::Reader& reader, bool with_domain_list
     const bool own = domain.config->id == own_;
     auto found =
         own ? std::vector<site::Problem>{} : site::problems_of(domain, config_, reader.geometry());
-    summary["own"] = own;
-    summary["problems"] = site::severity_counts(found);
-    digested += boost::json::serialize(summary);
+    summary.own = own;
+    summary.problems = site::severity_counts(found);
+    digested += site::serialized_fields(summary);
     rendered.domains.push_back(std::move(summary));
     for (auto& problem : found) {
       problem.what = without_secrets(problem.what);
@@ -138,10 +137,11 @@ RenderedSite SiteWatch::render(const site::Reader& reader, bool with_domain_list
   const auto kept = std::min(rendered.problems.size(), kMaxSiteProblems);
   rendered.problems_omitted = rendered.problems.size() - kept;
   rendered.problems.resize(kept);
-  rendered.rows =
-      R"("hosts":)" + site::host_rows(picture) + R"(,"guests":)" + site::guest_rows(picture) + ",";
-  rendered.digest = std::hash<std::string>{}(digested + rendered.rows);
-  if (with_domain_list) rendered.domain_list = boost::json::serialize(site::domain_list(picture));
+  rendered.host_rows = site::host_rows(picture);
+  rendered.guest_rows = site::guest_rows(picture);
+  rendered.digest = std::hash<std::string>{}(digested + rendered.host_rows + rendered.guest_rows);
+  if (with_domain_list)
+    rendered.domain_list = boost::json::serialize(mapping::write(site::domain_list(picture)));
   return rendered;
 }
 

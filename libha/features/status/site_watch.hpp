@@ -2,7 +2,6 @@
 #pragma once
 
 #include <atomic>
-#include <boost/json/object.hpp>
 #include <chrono>
 #include <condition_variable>
 #include <cstddef>
@@ -13,6 +12,7 @@
 #include <thread>
 #include <vector>
 
+#include "libha/api/domain_views.hpp"
 #include "libha/config/config.hpp"
 #include "libha/features/domains/site/cell_source.hpp"
 #include "libha/features/domains/site/problem.hpp"
@@ -31,10 +31,11 @@ inline constexpr std::size_t kMaxSiteProblems = 500;
 // One picture of the site, ready to be sent.
 struct RenderedSite {
   bool settled{false};
-  std::vector<boost::json::object> domains;  // the own one's problems are not counted
-  std::string rows;                          // serialized fields, each with a comma after it
-  std::string domain_list;                   // serialized; empty unless it was wanted
-  std::vector<site::Problem> problems;       // of other domains, worst first
+  std::vector<api::SiteDomain> domains;  // the own one's problems are not counted
+  std::string host_rows{"[]"};           // serialized
+  std::string guest_rows{"[]"};          // serialized
+  std::string domain_list;               // serialized; empty unless it was wanted
+  std::vector<site::Problem> problems;   // of other domains, worst first
   std::size_t problems_omitted{0};
   std::size_t digest{0};  // of all but `domain_list`
 };

@@ -1,7 +1,6 @@
 #include "libha/features/status/views.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <map>
 #include <set>
 #include <tuple>
@@ -292,12 +291,9 @@ std::optional<api::HostMaintenance> maintenance_object(const Sight& sight, HostI
                                                : "it is down, and refused by " + guest.refusal;
     leaving.push_back({entry.name, entry.manager, names.in_text(stays)});
   }
-  return api::HostMaintenance{.on = word->on,
-                              .restart = word->restart,
-                              .since_ms = word->since,
-                              .by = word->by,
-                              .deferred = member.maintenance_is_deferred(host),
-                              .leaving = std::move(leaving)};
+  return api::HostMaintenance{{word->on, word->restart, word->since, word->by},
+                              member.maintenance_is_deferred(host),
+                              std::move(leaving)};
 }
 
 }  // namespace

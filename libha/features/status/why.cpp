@@ -1,7 +1,6 @@
 #include "libha/features/status/why.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <chrono>
 #include <cstddef>
 #include <vector>
@@ -18,7 +17,6 @@
 namespace wardom::daemon {
 namespace {
 
-namespace json = boost::json;
 using Facts = std::vector<runtime::Fact>;
 
 // So many of the newest recoveries are explained with their causes.
@@ -95,15 +93,13 @@ Facts facts_about(const Sight& sight, const core::GuestView& view) {
 }
 
 // By time, each once; then what holds now.
-json::array chain_of(const Sight& sight, const Names& names, Facts facts, const Facts& now) {
+std::vector<api::WhyFact> chain_of(const Sight& sight, const Names& names, Facts facts,
+                                   const Facts& now) {
   std::ranges::stable_sort(facts, {}, &runtime::Fact::at);
-  json::array chain;
+  std::vector<api::WhyFact> chain;
   const auto add = [&](const runtime::Fact& fact) {
-    chain.push_back(
-        json::object{{"at_ms", fact.at.ms},
-                     {"on", names.host(fact.teller == kNoHost ? sight.self.id : fact.teller)},
-                     {"source", fact.source},
-                     {"what", history::in_plain_words(names.in_text(fact.what))}});
+    chain.push_back({fact.at, names.host_text(fact.teller == kNoHost ? sight.self.id : fact.teller),
+                     fact.source, history::in_plain_words(names.in_text(fact.what))});
   };
   for (auto at = facts.begin(); at != facts.end(); ++at) {
     const auto same_time = std::ranges::lower_bound(facts, at->at, {}, &runtime::Fact::at);
@@ -115,7 +111,8 @@ json::array chain_of(const Sight& sight, const Names& names, Facts facts, const 
 
 }  // namespace
 
-Result<json::value> why(const Sight& sight, const std::string& about) {
+Result<api::Why> why(const Sight& sight, const api::WhyRequest& request) {
+  const auto& about = request.about;
   const auto now = sight.loop.now();
   const auto& member = sight.loop.member();
   const Names names(sight.config, member);
@@ -126,22 +123,17 @@ Result<json::value> why(const Sight& sight, const std::string& about) {
       present.push_back({now.wall, "proof", proof_text(sight, view, now.at)});
     for (auto& fact : health_facts(sight, view.host))
       present.push_back({now.wall, "health", std::move(fact)});
-    return json::value(
-        json::object{{"about", about},
-                     {"kind", "host"},
-                     {"state", core::to_text(view.judged.state)},
-                     {"chain", chain_of(sight, names, facts_about(sight, view.host), present)}});
+    return api::Why{about, api::WhyKind::host, core::to_text(view.judged.state),
+                    chain_of(sight, names, facts_about(sight, view.host), present)};
   }
   if (const auto view = member.guest_called(about)) {
     const auto& state = api::word_of(guest_state(sight, *view));
     std::string text = "now: " + state;
     text += view->owner == kNoHost ? ", and no host has it" : " on " + core::host_text(view->owner);
     if (!view->entry.reason.empty()) text += ": " + view->entry.reason;
-    return json::value(json::object{{"about", about},
-                                    {"kind", "guest"},
-                                    {"state", state},
-                                    {"chain", chain_of(sight, names, facts_about(sight, *view),
-                                                       {{now.wall, "volume", text}})}});
+    return api::Why{
+        about, api::WhyKind::guest, state,
+        chain_of(sight, names, facts_about(sight, *view), {{now.wall, "volume", text}})};
   }
   return failure("no host or protected guest is called \"" + about +
                  "\"; `wardomctl status` lists them");

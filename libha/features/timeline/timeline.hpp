@@ -1,18 +1,15 @@
-// `wardomctl timeline` as JSON: a recovery step by step, and the list of all.
+// `wardomctl timeline`: a recovery step by step, and the list of all.
 #pragma once
 
-#include <boost/json/value.hpp>
-#include <optional>
-#include <string>
+#include <vector>
 
+#include "libha/api/timeline.hpp"
 #include "libha/core/base/result.hpp"
 #include "libha/features/context.hpp"
 
 namespace wardom::daemon {
 
-// id: nullopt for the last recovery.
-Result<boost::json::value> timeline(const Sight& sight, const std::optional<std::string>& id);
-// Oldest first.
-boost::json::value timeline_list(const Sight& sight);
+Result<api::Timeline> timeline(const Sight& sight, const api::TimelineRequest& request);
+std::vector<api::ListedRecovery> timeline_list(const Sight& sight);
 
 }  // namespace wardom::daemon

@@ -2,4 +2,4 @@
 wardom_layer(site
   SOURCES host_trace.cpp keeper_source.cpp locks.cpp owners.cpp picture.cpp problems.cpp
           reader.cpp site_json.cpp
-  DEPENDS catalogue config core input json text wire)
+  DEPENDS api catalogue config core input json text wire)

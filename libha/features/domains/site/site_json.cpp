@@ -1,7 +1,6 @@
 #include "libha/features/domains/site/site_json.hpp"
 
 #include <algorithm>
-#include <array>
 #include <boost/json.hpp>
 #include <cstddef>
 #include <map>
@@ -21,34 +20,24 @@ std::string json_string(const std::string& text) {
   return plain ? '"' + text + '"' : json::serialize(json::string(input::as_utf8(text)));
 }
 
-json::array utf8_list(const std::vector<std::string>& texts) {
-  json::array list;
-  for (const auto& text : texts) list.emplace_back(input::as_utf8(text));
-  return list;
+std::vector<std::string> utf8_list(std::vector<std::string> texts) {
+  for (auto& text : texts) text = input::as_utf8(text);
+  return texts;
 }
 
 template <class Named>
-json::value name_or_null(const Named* named) {
-  return named == nullptr ? json::value() : json::value(named->name);
-}
-
-template <class State>
-json::object counts_object(const std::map<State, std::size_t>& counts) {
-  std::size_t total = 0;
-  for (const auto& [state, count] : counts) total += count;
-  json::object object{{"total", total}};
-  for (const auto& [state, count] : counts) object[to_text(state)] = count;
-  return object;
+std::optional<std::string> name_or_null(const Named* named) {
+  return named == nullptr ? std::nullopt : std::optional(named->name);
 }
 
 // Not the decider, where there is another: a console is work for its host.
-json::value console_of(const DomainSeen& domain) {
+std::optional<api::ConsoleHost> console_of(const DomainSeen& domain) {
   const auto rank = [&](const HostSeen& host) {
     return std::pair(host.state, host.config == domain.decider);
   };
   const auto best = std::ranges::min_element(domain.hosts, {}, rank);
-  if (best == domain.hosts.end() || !lives(best->state)) return nullptr;
-  return json::object{{"host", best->config->name}, {"address", best->config->mgmt}};
+  if (best == domain.hosts.end() || !lives(best->state)) return std::nullopt;
+  return api::ConsoleHost{best->config->name, best->config->mgmt};
 }
 
 // `status --all` goes by the disk heartbeat alone.
@@ -57,34 +46,46 @@ const char* listed_state(HostState state) {
   return state == HostState::never_seen ? "never seen" : to_text(state);
 }
 
-json::object listed_domain(const DomainSeen& domain) {
-  json::array hosts;
+api::ListedDomain listed_domain(const DomainSeen& domain) {
+  api::ListedDomain listed{{.name = domain.config->name,
+                            .id = domain.config->id,
+                            .decider = name_or_null(domain.decider),
+                            .lock_version = domain.lock}};
   std::vector<std::string> without_host;
-  std::size_t alive = 0;
-  std::size_t held = 0;
   for (const auto& host : domain.hosts) {
-    json::array guests;
+    std::vector<std::string> guests;
     for (const auto& guest : host.guests)
       if (guest.held)
-        guests.emplace_back(input::as_utf8(guest.record->name));
+        guests.push_back(input::as_utf8(guest.record->name));
       else if (guest.record->wanted == Wanted::running)
         without_host.push_back(guest.record->name);
-    alive += lives(host.state) ? 1 : 0;
-    held += guests.size();
-    hosts.push_back(json::object{{"name", host.config->name},
-                                 {"id", host.config->id.value},
-                                 {"state", listed_state(host.state)},
-                                 {"guests", std::move(guests)}});
+    listed.alive += lives(host.state) ? 1 : 0;
+    listed.guests += guests.size();
+    listed.hosts.push_back(
+        {host.config->name, host.config->id, listed_state(host.state), std::move(guests)});
   }
   std::ranges::sort(without_host);
-  return {{"name", domain.config->name},
-          {"id", domain.config->id.value},
-          {"hosts", std::move(hosts)},
-          {"alive", alive},
-          {"decider", name_or_null(domain.decider)},
-          {"lock_version", domain.lock.value},
-          {"guests", held},
-          {"without_host", utf8_list(without_host)}};
+  listed.without_host = utf8_list(std::move(without_host));
+  return listed;
+}
+
+api::HostsByState hosts_by_state(const DomainSeen& domain) {
+  using enum HostState;
+  std::map<HostState, std::size_t> in;
+  for (const auto& host : domain.hosts) ++in[host.state];
+  return {domain.hosts.size(), in[alive], in[maintenance], in[daemon_down], in[checking],
+          in[silent],          in[dead],  in[left],        in[never_seen]};
+}
+
+api::GuestsByState guests_by_state(const DomainSeen& domain) {
+  using enum GuestState;
+  std::map<GuestState, std::size_t> in;
+  std::size_t total = 0;
+  for (const auto& host : domain.hosts) {
+    total += host.guests.size();
+    for (const auto& guest : host.guests) ++in[guest.state];
+  }
+  return {total, in[running], in[stopped], in[starting], in[migrating], in[lost], in[given_up]};
 }
 
 // A row of a name, an index and a state, which is left open.
@@ -95,35 +96,30 @@ void begin_row(std::string& rows, const std::string& name, std::size_t index, co
 
 }  // namespace
 
-json::object severity_counts(const std::vector<Problem>& problems) {
-  json::object counts;
-  for (const auto severity : {Severity::critical, Severity::warning, Severity::note})
-    counts[wire::to_text(severity)] = std::ranges::count(problems, severity, &Problem::severity);
-  return counts;
+api::ProblemCounts severity_counts(const std::vector<Problem>& problems) {
+  const auto count = [&](Severity severity) {
+    return std::ranges::count(problems, severity, &Problem::severity);
+  };
+  return {count(Severity::critical), count(Severity::warning), count(Severity::note)};
 }
 
-json::array domain_list(const Picture& picture) {
-  json::array domains;
+std::vector<api::ListedDomain> domain_list(const Picture& picture) {
+  std::vector<api::ListedDomain> domains;
+  domains.reserve(picture.size());
   for (const auto& domain : picture) domains.push_back(listed_domain(domain));
   return domains;
 }
 
-json::object domain_summary(const DomainSeen& domain, const Config& config) {
-  std::map<HostState, std::size_t> hosts;
-  std::map<GuestState, std::size_t> guests;
-  for (const auto& host : domain.hosts) {
-    ++hosts[host.state];
-    for (const auto& guest : host.guests) ++guests[guest.state];
-  }
-  return {{"name", domain.config->name},
-          {"id", domain.config->id.value},
-          {"decider", name_or_null(domain.decider)},
-          {"lock_version", domain.lock.value},
-          {"guardian", name_or_null(config.find_domain(domain.config->guardian))},
-          {"armed", domain.decision == nullptr || !domain.decision->disarmed},
-          {"console", console_of(domain)},
-          {"hosts", counts_object(hosts)},
-          {"guests", counts_object(guests)}};
+api::SiteDomain domain_summary(const DomainSeen& domain, const Config& config) {
+  return {.name = domain.config->name,
+          .id = domain.config->id,
+          .decider = name_or_null(domain.decider),
+          .lock_version = domain.lock,
+          .guardian = name_or_null(config.find_domain(domain.config->guardian)),
+          .armed = domain.decision == nullptr || !domain.decision->disarmed,
+          .console = console_of(domain),
+          .hosts = hosts_by_state(domain),
+          .guests = guests_by_state(domain)};
 }
 
 std::string host_rows(const Picture& picture) {
@@ -153,16 +149,18 @@ std::string guest_rows(const Picture& picture) {
   return rows;
 }
 
-json::object to_json(const Problem& problem) {
-  return {{"id", problem.id},
-          {"severity", wire::to_text(problem.severity)},
-          {"what", input::as_utf8(problem.what)},
-          {"where", input::as_utf8(problem.where)},
-          {"do", input::as_utf8(problem.remedy)},
-          {"domain", problem.domain.empty() ? json::value() : json::value(problem.domain)},
-          {"hosts", utf8_list(problem.hosts)},
-          {"guests", utf8_list(problem.guests)},
-          {"more_guests", problem.more_guests}};
+api::RatedProblem rated_problem(const Problem& problem) {
+  using enum api::ProblemRating;
+  const auto lesser = problem.is_note() ? note : warning;
+  return {.id = problem.id,
+          .severity = problem.severity == Severity::critical ? critical : lesser,
+          .what = input::as_utf8(problem.what),
+          .where = input::as_utf8(problem.where),
+          .do_ = input::as_utf8(problem.remedy),
+          .domain = problem.domain,
+          .hosts = utf8_list(problem.hosts),
+          .guests = utf8_list(problem.guests),
+          .more_guests = problem.more_guests};
 }
 
 }  // namespace wardom::site

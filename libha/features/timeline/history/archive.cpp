@@ -7,48 +7,25 @@
 #include <fstream>
 #include <utility>
 
+#include "libha/base/json/core_values.hpp"
 #include "libha/base/proc/descriptor.hpp"
 
+template <>
+struct wardom::mapping::WrittenAs<wardom::core::StepName> {
+  using As = std::string;
+  static constexpr const char* kMustBe = "must be a text";
+  static As to(const core::StepName& step) { return step.text(); }
+  static std::optional<core::StepName> from(const As& text) { return core::StepName(text); }
+};
+
+namespace wardom::wire {
+
+BOOST_DESCRIBE_STRUCT(StepMessage, (), (recovery, at, teller, host, guest, source, step, text))
+inline void json_keys(mapping::Keys<StepMessage>& keys) { keys.rename(&StepMessage::at, "at_ms"); }
+
+}  // namespace wardom::wire
+
 namespace wardom::daemon {
-namespace {
-
-namespace json = boost::json;
-
-std::string line_of(const wire::StepMessage& step) {
-  return json::serialize(json::object{{"recovery", to_hex(step.recovery)},
-                                      {"at_ms", step.at.ms},
-                                      {"teller", step.teller.value},
-                                      {"host", step.host.value},
-                                      {"guest", to_uuid(step.guest)},
-                                      {"source", step.source},
-                                      {"step", step.step.text()},
-                                      {"text", step.text}}) +
-         "\n";
-}
-
-std::uint16_t host_of(const json::object& fields, const char* key) {
-  return fields.at(key).to_number<std::uint16_t>();
-}
-
-wire::StepMessage step_of(const std::string& line) {
-  const auto fields = json::parse(line).as_object();
-  const auto bits = [&](const char* key) {
-    return parse_bits(fields.at(key).as_string()).value();
-  };
-  const auto text = [&](const char* key) { return std::string(fields.at(key).as_string()); };
-  wire::StepMessage step;
-  step.recovery = RecoveryId{bits("recovery")};
-  step.at = WallTime{fields.at("at_ms").to_number<std::int64_t>()};
-  step.teller = HostId{host_of(fields, "teller")};
-  step.host = HostId{host_of(fields, "host")};
-  step.guest = GuestId{bits("guest")};
-  step.source = text("source");
-  step.step = core::StepName(text("step"));
-  step.text = text("text");
-  return step;
-}
-
-}  // namespace
 
 Archive::Archive(std::filesystem::path file)
     : file_(std::move(file)), writer_([this] { work(); }) {}
@@ -68,11 +45,9 @@ std::vector<wire::StepMessage> Archive::load() const {
   std::string line;
   while (std::getline(in, line)) {
     if (line.size() > kMaxArchiveLine) continue;
-    try {
-      steps.push_back(step_of(line));
-    } catch (const std::exception&) {
-      continue;  // torn by a power cut, or of another release
-    }
+    // One that cannot be read is torn by a power cut, or of another release.
+    if (auto step = mapping::parse<wire::StepMessage>(line))
+      steps.push_back(std::move(step).value());
   }
   return steps;
 }
@@ -84,7 +59,7 @@ void Archive::add(const wire::StepMessage& step) {
       trouble_ = file_.string() + ": writing does not keep up, steps were dropped";
       return;
     }
-    waiting_.push_back(line_of(step));
+    waiting_.push_back(boost::json::serialize(mapping::write(step)) + "\n");
     flush_ = flush_ || step.recovery.is_zero();
   }
   more_.notify_one();

@@ -154,18 +154,6 @@ void continue_outages(const Incident& earlier, Incident& incident) {
 
 }  // namespace
 
-const char* to_text(Bound bound) {
-  switch (bound) {
-    case Bound::exact:
-      return "exact";
-    case Bound::at_most:
-      return "at-most";
-    case Bound::at_least:
-      return "at-least";
-  }
-  return "?";
-}
-
 std::optional<std::int64_t> Outage::down_ms() const {
   if (!until) return std::nullopt;
   return std::max<std::int64_t>(until->ms - since.at.ms, 0);

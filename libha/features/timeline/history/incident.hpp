@@ -15,8 +15,6 @@ namespace wardom::history {
 
 // How a down time relates to the true one.
 enum class Bound : std::uint8_t { exact, at_most, at_least };
-// "at-most"
-const char* to_text(Bound bound);
 
 struct DownSince {
   WallTime at;

@@ -53,7 +53,7 @@ std::vector<std::string> decided(const Reporting& hosts, std::size_t i) {
   const auto console = DomainView().render(hosts.sight(i));
   facts.emplace_back(console.hold ? "held" : "not held");
   for (const auto& problem : console.problems) {
-    auto shown = site::to_json(problem);
+    auto shown = mapping::write_object(site::rated_problem(problem));
     for (const char* words : {"what", "where", "do"}) shown.erase(words);
     facts.push_back(boost::json::serialize(shown));
   }

@@ -98,7 +98,7 @@ TEST_CASE("a_recovered_guest_is_listed_once_and_names_stay_text") {
   const auto hosts = boost::json::parse(host_rows(picture));
   CHECK(serialize(hosts.at(5)) == R"(["n6",1,"dead",0,"10.0.0.7"])");
   CHECK(hosts.at(6).at(3) == 4);
-  const auto listed = domain_list(picture);
+  const auto listed = mapping::write(domain_list(picture));
   CHECK(serialize(listed.at(2).at("without_host")) == R"(["build-20","mail-19"])");
   CHECK(listed.at(2).at("alive") == 3);
 }

@@ -8,7 +8,6 @@
 #include <thread>
 #include <vector>
 
-#include "libha/base/json/fields.hpp"
 #include "libha/control/caller.hpp"
 #include "libha/control/serialized_reply.hpp"
 #include "libha/features/access/redaction.hpp"
@@ -43,8 +42,8 @@ struct LiveFixture {
   template <class Method>
   json::value ask(Method method, const json::object& request = {}) {
     json::value line;
-    (views.*method)(
-        request, [&](const json::value& reply) { line = json::parse(control::reply_line(reply)); });
+    const auto keep = [&](const auto& reply) { line = json::parse(control::reply_line(reply)); };
+    (views.*method)({mapping::read<api::PollRequest>(request).value(), request, keep});
     return line.at("result");
   }
   json::value domain_after(Duration time) {
@@ -86,7 +85,7 @@ json::value move_of(const char* guest, const char* to) {
 // With a wardomd that plans to move a, b and c, and fails to migrate a.
 struct ApplierFixture : LiveFixture {
   void serve(const json::object& request, const control::Answer& answer) {
-    const auto name = text_of(request, "do");
+    const auto name = api::envelope_of(request).do_;
     CHECK(request.at("caller").at("user") == "operator1");
     if (name == "balance-plan")
       return answer(control::reply_with(json::object{
@@ -97,7 +96,7 @@ struct ApplierFixture : LiveFixture {
     if (name == "migration-request") {
       CHECK(request.at("mode") == "pre-copy");
       CHECK(request.at("balance") == json::object{{"from", "n1"}, {"why", "w"}});
-      migrated.push_back(text_of(request, "guest"));
+      migrated.emplace_back(request.at("guest").as_string());
     }
     if (migrated.back() == "a" && throws) throw std::runtime_error("planted");
     if (migrated.back() == "b" && silences > 0) {
@@ -105,17 +104,25 @@ struct ApplierFixture : LiveFixture {
       // As the relay does: only at first it says that the source has just fallen silent.
       auto error = control::reply_error(1, "n1 is not in the ring");
       if (name == "migration-request") error.as_object()["silent"] = true;
-      ids.push_back(text_of(request, "id"));
+      ids.emplace_back(request.at("id").as_string());
       return answer(error);
     }
     answer(migrated.back() == "a"
                ? control::reply_error(1, "no room")
                : control::reply_with(json::object{{"done", name == "migration-wait"}}));
   }
+  template <class Asked>
+  void call(void (BalanceApplier::*method)(const Call<Asked>&), const json::object& line,
+            const control::Answer& answer) {
+    const auto request = mapping::read<typename Asked::Request>(line);
+    if (!request) return answer(control::reply_error(kUsage, request.error().message));
+    (applier.*method)({request.value(), line, answer});
+  }
   json::value apply(const json::array& moves) {
     json::value reply;
-    applier.apply({{"moves", moves}, {"caller", control::to_json({1000, "operator1"})}},
-                  [&](json::value given) { reply = std::move(given); });
+    call(&BalanceApplier::apply,
+         {{"moves", moves}, {"caller", control::to_json({1000, "operator1"})}},
+         [&](json::value given) { reply = std::move(given); });
     io.restart();
     io.run();
     return reply;
@@ -151,11 +158,12 @@ TEST_CASE_METHOD(LiveFixture, "callers_share_a_rendering_and_a_stamp_spares_it")
 
 TEST_CASE_METHOD(LiveFixture, "a_shared_rendering_has_no_secret_and_outlasts_redaction") {
   trouble = "https://user:hunter2@hooks.example/path?token=hunter2";
-  views.domain({}, [](json::value reply) {
+  const control::Answer check = [](json::value reply) {
     redact_reply(reply);
     CHECK_THAT(serialize(json::parse(control::reply_line(reply)).at("result").at("problems")),
                Catch::Contains("hooks.example") && !Catch::Contains("hunter2"));
-  });
+  };
+  views.domain({{}, {}, check});
 }
 
 TEST_CASE_METHOD(LiveFixture, "a_dead_host_comes_first_and_its_guests_move") {
@@ -181,7 +189,7 @@ TEST_CASE_METHOD(LiveFixture, "the_site_shows_nothing_old_once_it_cannot_be_read
   const auto lost = site_once("unreadable");
   CHECK(lost.at("hosts").as_array().empty());
   CHECK(lost.at("age_ms").is_null());
-  CHECK_THAT(text_of(lost.as_object(), "error"), Catch::Contains("no keeper"));
+  CHECK_THAT(serialize(lost.at("error")), Catch::Contains("no keeper"));
 }
 
 TEST_CASE_METHOD(ApplierFixture, "a_plan_that_is_stale_or_malformed_migrates_nothing") {
@@ -189,14 +197,14 @@ TEST_CASE_METHOD(ApplierFixture, "a_plan_that_is_stale_or_malformed_migrates_not
   CHECK(apply({move_of("b", "n2"), move_of("b", "n2")}).at("exit") == 2);
   CHECK(apply({1, 2}).at("exit") == 2);
   CHECK(migrated.empty());
-  CHECK(applier.shown().is_null());
+  CHECK(mapping::write(applier.shown()).is_null());
 }
 
 TEST_CASE_METHOD(ApplierFixture, "a_plan_goes_on_after_a_failure_and_ends_at_a_refusal") {
   allowed = 2;
   CHECK(apply({move_of("a", "n2"), move_of("b", "n2"), move_of("c", "n2")}).at("ok") == true);
   CHECK(migrated == std::vector<std::string>{"a", "b"});
-  const auto shown = applier.shown();
+  const auto shown = mapping::write(applier.shown());
   CHECK(shown.at("finished") == true);
   CHECK(shown.at("by") == "operator1 on n1");
   CHECK(shown.at("moves").at(0).at("why") == "no room");
@@ -208,18 +216,20 @@ TEST_CASE_METHOD(ApplierFixture, "a_client_follows_a_whole_plan_and_can_stop_it"
   json::array moves;
   std::vector<json::value> outcomes;
   const auto follow = [&](std::size_t move, const control::Answer& then) {
-    applier.wait({{"id", moves.at(move).at("id")}}, then);
+    call(&BalanceApplier::wait, {{"id", moves.at(move).at("id")}}, then);
   };
   const control::Answer keep = [&](json::value reply) { outcomes.push_back(std::move(reply)); };
-  applier.apply({{"moves", "all"}, {"caller", control::to_json({1000, "operator1"})}},
-                [&](const json::value& reply) {
-                  CHECK(reply.at("result").at("plan").at("moves").as_array().size() == 3);
-                  moves = reply.at("result").at("moves").as_array();
-                  follow(1, [&](const json::value& done) {
-                    keep(done);
-                    applier.stop({{"id", moves.at(1).at("id")}, {"by", "ada"}}, [](const auto&) {});
-                  });
-                });
+  call(&BalanceApplier::apply,
+       {{"moves", "all"}, {"caller", control::to_json({1000, "operator1"})}},
+       [&](const json::value& reply) {
+         CHECK(reply.at("result").at("plan").at("moves").as_array().size() == 3);
+         moves = reply.at("result").at("moves").as_array();
+         follow(1, [&](const json::value& done) {
+           keep(done);
+           call(&BalanceApplier::stop, {{"id", moves.at(1).at("id")}, {"by", "ada"}},
+                [](const auto&) {});
+         });
+       });
   io.run();
   follow(0, keep);
   follow(2, keep);
@@ -234,14 +244,14 @@ TEST_CASE_METHOD(ApplierFixture, "a_plan_waits_for_a_source_that_falls_silent") 
   apply({move_of("b", "n2"), move_of("c", "n2")});
   CHECK(migrated == std::vector<std::string>{"b", "c"});
   CHECK(ids == std::vector(3, ids.at(0)));
-  CHECK(applier.shown().at("moves").at(0).at("state") == "done");
+  CHECK(mapping::write(applier.shown()).at("moves").at(0).at("state") == "done");
 }
 
 TEST_CASE_METHOD(ApplierFixture, "a_plan_ends_at_a_migration_whose_end_stays_unknown") {
   silences = 1000;
   apply({move_of("b", "n2"), move_of("c", "n2")});
   CHECK(migrated == std::vector<std::string>{"b"});
-  const auto shown = applier.shown();
+  const auto shown = mapping::write(applier.shown());
   CHECK(shown.at("finished") == true);
   CHECK(shown.at("moves").at(0).at("state") == "unknown");
   CHECK_THAT(serialize(shown.at("moves").at(0)), Catch::Contains("migration show " + ids.at(0)));
@@ -251,8 +261,8 @@ TEST_CASE_METHOD(ApplierFixture, "a_plan_ends_at_a_migration_whose_end_stays_unk
 TEST_CASE_METHOD(ApplierFixture, "a_plan_outlasts_a_handler_that_throws") {
   throws = true;
   apply({move_of("a", "n2"), move_of("b", "n2")});
-  CHECK(applier.shown().at("moves").at(0).at("state") == "failed");
-  CHECK(applier.shown().at("finished") == true);
+  CHECK(mapping::write(applier.shown()).at("moves").at(0).at("state") == "failed");
+  CHECK(mapping::write(applier.shown()).at("finished") == true);
 }
 
 }  // namespace wardom::daemon

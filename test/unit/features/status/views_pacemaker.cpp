@@ -135,11 +135,11 @@ TEST_CASE("fencing_by_others_is_shown_and_starts_nothing") {
   const auto shown = daemon::host_show(sight, {"n2"});
   REQUIRE(shown.has_value());
   CHECK(mapping::write(shown.value()).at("fenced_says_pacemaker").at("at_ms") == kNow);
-  const auto why = daemon::why(sight, "n2");
+  const auto why = daemon::why(sight, {"n2"});
   REQUIRE(why.has_value());
   int told = 0;
-  for (const auto& fact : why.value().at("chain").as_array())
-    if (fact.at("source") == "pacemaker") ++told;
+  for (const auto& fact : why.value().chain)
+    if (fact.source == "pacemaker") ++told;
   CHECK(told == 1);
 }
 
@@ -188,14 +188,14 @@ TEST_CASE("timeline_shows_what_pacemaker_said_of_the_victim_meanwhile") {
   auto early = fencing("n2");
   early["at_ms"] = kNow - 60'000;
   CHECK(d.ask(early).at("ok") == true);
-  const auto shown = daemon::timeline(sight, std::nullopt);
+  const auto shown = daemon::timeline(sight, {});
   REQUIRE(shown.has_value());
-  const auto& steps = shown.value().at("steps").as_array();
+  const auto& steps = shown.value().steps;
   REQUIRE(steps.size() == 3);
-  CHECK(steps[0].at("what") == "last-sign");
-  CHECK(steps[1].at("what") == "pacemaker");
-  CHECK(steps[1].at("t_ms") == 1000);
-  CHECK(steps[1].at("on") == "n1");
-  CHECK(steps[2].at("what") == "verdict");
-  CHECK(shown.value().at("proof") == "power-off");
+  CHECK(steps[0].what == "last-sign");
+  CHECK(steps[1].what == "pacemaker");
+  CHECK(steps[1].t_ms == 1000);
+  CHECK(steps[1].on == "n1");
+  CHECK(steps[2].what == "verdict");
+  CHECK(shown.value().proof == "power-off");
 }
