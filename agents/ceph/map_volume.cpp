@@ -29,7 +29,7 @@ Result<std::string> map_volume(const std::string& config_file) {
                          .images = {ceph.volume}},
                         10s);
   if (seen.fault != Fault::none) return failure(seen.error);
-  if (auto why = why_unsafe({ceph.volume, "", "", seen.features}); !why.empty())
+  if (auto why = why_unsafe({ceph.volume, "", "", seen.features}).message; !why.empty())
     return failure(std::move(why));
   // noshare: a client of its own, which no blocklist entry for another image's client can hit.
   std::vector<std::string> command{

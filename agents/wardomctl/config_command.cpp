@@ -86,7 +86,7 @@ int check_config_file(const std::string& file, bool as_json) {
     if (findings.checked.problems.empty()) {
       if (file.empty()) {
         auto named = doctor::look_at_named_files(findings.checked.config);
-        findings.checked.problems = std::move(named.problems);
+        findings.checked.problems = config_problems(named.errors);
         findings.skipped = std::move(named.skipped);
       } else {
         findings.checked.problems = fence_agent::check_devices(findings.checked.config, false);

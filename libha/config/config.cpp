@@ -124,8 +124,8 @@ Result<std::string> read_config_file(const std::filesystem::path& path) {
   std::error_code error;
   const auto size = std::filesystem::file_size(path, error);
   if (error)
-    return failure(path.native() + ": " + error.message() +
-                   "; see wardom.toml(5) for what belongs in it");
+    return with_remedy(path.native() + ": " + error.message(),
+                       "see wardom.toml(5) for what belongs in it");
   if (size > kMaxConfigBytes)
     return failure(path.native() + ": has " + std::to_string(size) + " bytes; at most " +
                    std::to_string(kMaxConfigBytes) + " are read");

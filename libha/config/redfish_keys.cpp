@@ -94,8 +94,8 @@ bool is_same_bmc_in_another_form(const BmcConfig& a, const BmcConfig& b) {
 Result<void> check_ca_file(const BmcConfig& bmc) {
   if (bmc.protocol != BmcProtocol::redfish || bmc.ca_file.empty()) return success();
   const auto fault = [&](const std::string& what) {
-    return failure(bmc.ca_file.string() + ": " + what +
-                   "; put the PEM certificate of the issuer of the BMC's certificate there");
+    return with_remedy(bmc.ca_file.string() + ": " + what,
+                       "put the PEM certificate of the issuer of the BMC's certificate there");
   };
   std::error_code error;
   if (!std::filesystem::is_regular_file(bmc.ca_file, error))

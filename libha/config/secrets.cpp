@@ -35,11 +35,12 @@ Result<std::string> read_secret(const std::filesystem::path& path) {
   if (fstat(file.get(), &status) != 0) return failure(name + ": " + std::strerror(errno));
   if (!S_ISREG(status.st_mode)) return failure(name + ": is not a regular file");
   if ((status.st_mode & 07177) != 0)
-    return failure(name + ": has mode " + octal(status.st_mode & 07777) +
-                   ", so that others may use it; run `chmod 0600 " + name + "`");
+    return with_remedy(
+        name + ": has mode " + octal(status.st_mode & 07777) + ", so that others may use it",
+        "run `chmod 0600 " + name + "`");
   if (status.st_uid != 0 && status.st_uid != geteuid())
-    return failure(name + ": belongs to user " + std::to_string(status.st_uid) +
-                   "; run `chown root:root " + name + "`");
+    return with_remedy(name + ": belongs to user " + std::to_string(status.st_uid),
+                       "run `chown root:root " + name + "`");
   std::string text(kMaxSecretFileBytes, '\0');
   const auto got = read(file.get(), text.data(), text.size());
   if (got < 0) return failure(name + ": cannot be read: " + std::strerror(errno));
@@ -62,7 +63,7 @@ int hex_value(char c) {
 
 Result<ClusterKey> load_key(const std::filesystem::path& path) {
   const auto text = read_secret(path);
-  if (!text) return failure(text.error().message);
+  if (!text) return text.error();
   ClusterKey key{};
   const auto digits = input::trim(text.value());
   bool valid = digits.size() == 2 * key.size();
@@ -73,14 +74,14 @@ Result<ClusterKey> load_key(const std::filesystem::path& path) {
     if (valid) key[i] = static_cast<std::uint8_t>(high << 4 | low);
   }
   if (!valid)
-    return failure(path.native() + ": is not a key of 64 hex digits on one line; make one with " +
-                   "`openssl rand -hex 32` and copy it to every host");
+    return with_remedy(path.native() + ": is not a key of 64 hex digits on one line",
+                       "make one with `openssl rand -hex 32` and copy it to every host");
   return key;
 }
 
 Result<std::string> load_password(const std::filesystem::path& path, std::size_t max_bytes) {
   auto text = read_secret(path);
-  if (!text) return failure(text.error().message);
+  if (!text) return text.error();
   auto password = std::move(text.value());
   if (password.empty() || password.size() > max_bytes ||
       password.find('\0') != std::string::npos)
@@ -97,11 +98,11 @@ Result<std::string> load_bmc_password(const BmcConfig& bmc) {
 
 Result<std::string> load_secret(const std::filesystem::path& path) {
   auto text = read_secret(path);
-  if (!text) return failure(text.error().message);
+  if (!text) return text.error();
   if (text.value().empty() || text.value().size() >= kMaxSecretBytes)
-    return failure(path.native() + ": its first line is empty or has more than " +
-                   std::to_string(kMaxSecretBytes - 1) +
-                   " bytes; make a secret with `openssl rand -hex 32`");
+    return with_remedy(path.native() + ": its first line is empty or has more than " +
+                           std::to_string(kMaxSecretBytes - 1) + " bytes",
+                       "make a secret with `openssl rand -hex 32`");
   return text;
 }
 
@@ -109,9 +110,8 @@ Result<std::string> load_ceph_key(const std::filesystem::path& path) {
   auto key = load_secret(path);
   if (!key) return key;
   if (const auto bare = input::trim(key.value()); is_ceph_key(bare)) return std::string(bare);
-  return failure(path.string() +
-                 ": its first line is no cephx key; write the key alone, not a keyring, with "
-                 "`ceph auth get-key client.USER`");
+  return with_remedy(path.string() + ": its first line is no cephx key",
+                     "write the key alone, not a keyring, with `ceph auth get-key client.USER`");
 }
 
 }  // namespace wardom

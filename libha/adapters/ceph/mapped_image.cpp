@@ -35,7 +35,7 @@ std::optional<MappedImage> mapped_image(const std::string& path, const std::stri
                          options.find("read_from_replica=localize") != std::string::npos};
 }
 
-std::string why_unsafe(const MappedImage& image) {
+Error why_unsafe(const MappedImage& image) {
   // With a lock, one host's death stops all writes. With stripes, the barrier would miss objects.
   constexpr auto kUnsafe = std::to_array<std::pair<std::uint64_t, const char*>>(
       {{1U << 1U, "striping"}, {kExclusiveLock, "exclusive-lock"}, {1U << 6U, "journaling"}});
@@ -43,12 +43,13 @@ std::string why_unsafe(const MappedImage& image) {
   for (const auto& [bit, name] : kUnsafe)
     if ((image.features & bit) != 0) found.emplace_back(name);
   if (!found.empty())
-    return "the image " + image.name + " has " + joined(found, " and ") +
-           ", with which hosts cannot share it safely; use one made by `rbd create --image-feature "
-           "layering`";
+    return with_remedy("the image " + image.name + " has " + joined(found, " and ") +
+                           ", with which hosts cannot share it safely",
+                       "use one made by `rbd create --image-feature layering`");
   if (!image.reads_replicas) return {};
-  return "the image " + image.name + " is mapped with read_from_replica, so reads may be outdated" +
-         "; map it without that option";
+  return with_remedy(
+      "the image " + image.name + " is mapped with read_from_replica, so reads may be outdated",
+      "map it without that option");
 }
 
 std::string ip_of(const std::string& client_address) {

@@ -5,6 +5,8 @@
 #include <optional>
 #include <string>
 
+#include "libha/core/base/result.hpp"
+
 namespace wardom::ceph {
 
 inline constexpr std::uint64_t kExclusiveLock = 1U << 2U;  // of an image's features
@@ -21,7 +23,7 @@ struct MappedImage {
 std::optional<MappedImage> mapped_image(const std::string& path, const std::string& sysfs = "/sys");
 
 // Why the state volume must not be on such an image, and what to do; empty: it may be.
-std::string why_unsafe(const MappedImage& image);
+Error why_unsafe(const MappedImage& image);
 
 // Of "192.0.2.7:0/123", "v2:[2001:db8::7]:3300/0" and the like; empty: there is none.
 std::string ip_of(const std::string& client_address);

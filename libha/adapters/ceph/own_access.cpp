@@ -25,7 +25,8 @@ std::string obstacle_of(const AccessQuestion& question, const Reply& reply,
   if (!is_used)
     return question.volume_path + " is not the image " + ceph.volume +
            "; correct ceph.volume in wardom.toml";
-  return why_unsafe({ceph.volume, "", "", reply.features, mapped && mapped->reads_replicas});
+  return why_unsafe({ceph.volume, "", "", reply.features, mapped && mapped->reads_replicas})
+      .message;
 }
 
 }  // namespace

@@ -33,10 +33,7 @@ void judge_probe(const BmcProbe& probe, CheckResult& result) {
   } else if (!ran.code) {
     result.fail(probe.host, "its BMC did not answer in time", remedy);
   } else {
-    auto finding = failure_from(reason_in(ran.said), remedy);
-    finding.where = probe.host;
-    finding.what.insert(0, "its power cannot be read: ");
-    result.findings.push_back(finding);
+    result.fail(probe.host, "its power cannot be read: " + reason_in(ran.said), remedy);
   }
 }
 

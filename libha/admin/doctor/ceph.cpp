@@ -8,13 +8,11 @@ CheckResult judge_ceph(const Setup& setup, const CephFacts& facts) {
   if (!ceph && !facts.mapped) return {"the state volume is not on RBD"};
   CheckResult result{"the state volume is " + (facts.mapped ? facts.mapped->name : ceph->volume) +
                      (ceph && ceph->fence ? "; Ceph may fence hosts" : "; Ceph fences no host")};
-  const auto unsafe = facts.mapped ? ceph::why_unsafe(*facts.mapped) : "";
-  if (!unsafe.empty()) result.findings.push_back(failure_from(unsafe, ""));
-  if (!facts.obstacle.empty() && facts.obstacle != unsafe) {
-    auto& finding = result.findings.emplace_back(
-        failure_from(facts.obstacle, "check [ceph] in wardom.toml, and `ceph status`"));
-    finding.id = ("storage-fence-unusable"_problem).name;
-  }
+  const auto unsafe = facts.mapped ? ceph::why_unsafe(*facts.mapped) : Error{};
+  if (!unsafe.message.empty()) result.findings.push_back(failure_from(unsafe, ""));
+  if (!facts.obstacle.empty() && facts.obstacle != unsafe.message)
+    result.fail("", facts.obstacle, "check [ceph] in wardom.toml, and `ceph status`",
+                "storage-fence-unusable"_problem);
   return result;
 }
 

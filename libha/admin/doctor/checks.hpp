@@ -14,6 +14,7 @@
 
 #include "libha/admin/doctor/facts.hpp"
 #include "libha/admin/doctor/result.hpp"
+#include "libha/config/setting_error.hpp"
 #include "libha/core/base/result.hpp"
 #include "libha/features/guests/needs/libvirt_facts.hpp"
 
@@ -21,7 +22,7 @@ namespace wardom::doctor {
 
 // config.cpp
 CheckResult judge_config(const ConfigFacts& facts);
-CheckResult judge_secrets(const std::vector<ConfigProblem>& problems);
+CheckResult judge_secrets(const std::vector<SettingError>& errors);
 
 // services.cpp
 CheckResult judge_services(const DaemonView& daemon, bool keeper_runs);

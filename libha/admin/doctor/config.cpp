@@ -9,15 +9,14 @@ CheckResult judge_config(const ConfigFacts& facts) {
   if (!facts.root)
     result.warn("", "only root can read all that is checked here", "run this command as root");
   if (facts.denied) return result;
-  if (!facts.unreadable.empty()) {
+  if (!facts.unreadable.message.empty()) {
     result.findings.push_back(
         failure_from(facts.unreadable, "run `wardomctl config push` on another host"));
     return result;
   }
   for (const auto& problem : problems)
-    result.findings.push_back(
-        failure_from(to_text(problem, facts.file),
-                     "correct the file, and check it with `wardomctl config check`"));
+    result.fail("", to_text(problem, facts.file),
+                "correct the file, and check it with `wardomctl config check`");
   if (!problems.empty()) return result;
   if (facts.self == nullptr) {
     result.fail(facts.file,
@@ -36,12 +35,11 @@ CheckResult judge_config(const ConfigFacts& facts) {
   return result;
 }
 
-CheckResult judge_secrets(const std::vector<ConfigProblem>& problems) {
+CheckResult judge_secrets(const std::vector<SettingError>& errors) {
   CheckResult result{"the cluster key and the password files are usable"};
-  for (const auto& problem : problems) {
-    auto finding =
-        failure_from(problem.what, "correct it; `wardomctl config check` checks it again");
-    finding.where = problem.key;
+  for (const auto& [key, error] : errors) {
+    auto finding = failure_from(error, "correct it; `wardomctl config check` checks it again");
+    finding.where = key;
     result.findings.push_back(finding);
   }
   return result;

@@ -18,6 +18,16 @@ namespace {
 // A probe's own timeout ends first, as it can say more.
 constexpr std::chrono::seconds kProbeGrace{2};
 
+// For the way out of a forked process.
+std::string serialize_error(const Error& error) {
+  return std::to_string(error.remedy_bytes) + ' ' + error.message;
+}
+
+Error parse_error(const std::string& text) {
+  return {.message = text.substr(text.find(' ') + 1),
+          .remedy_bytes = static_cast<std::uint32_t>(std::stoul(text))};
+}
+
 class Examination {
  public:
   Examination(const Request& request, const Progress& progress)
@@ -31,8 +41,8 @@ class Examination {
     check_here("config", [&] { return read_config(); });
     check_with_setup("secrets", [](const Setup& setup) {
       const auto files = look_at_named_files(setup.config);
-      if (files.problems.empty() && !files.skipped.empty()) return needs_root();
-      return judge_secrets(files.problems);
+      if (files.errors.empty() && !files.skipped.empty()) return needs_root();
+      return judge_secrets(files.errors);
     });
     check("services", [&] { return judge_services(daemon_, is_running("wardom-keeper")); });
     check_with_setup("links", [&](const Setup& setup) {
@@ -150,19 +160,20 @@ class Examination {
     const auto& file = config_.file = request_.config_file;
     const auto read = [&] {
       const auto text = read_config_file(file);
-      return text ? kText + text.value() : "-" + text.error().message;
+      return text ? kText + text.value() : serialize_error(text.error());
     };
     const auto text = proc::run_forked(read, request_.timeout).text;
     if (text.starts_with(kText))
       config_.checked = check_config(text.substr(1));
     else if (text.empty())
-      config_.unreadable = file + ": reading it does not complete; check the storage that it is on";
+      config_.unreadable =
+          with_remedy(file + ": reading it does not complete", "check the storage that it is on");
     else
-      config_.unreadable = text.substr(1);
+      config_.unreadable = parse_error(text);
     config_.root = ::geteuid() == 0;
-    config_.denied = !config_.unreadable.empty() && !text.empty() && is_denied(file);
+    config_.denied = !config_.unreadable.message.empty() && !text.empty() && is_denied(file);
     config_.own_name = own_name();
-    if (config_.unreadable.empty() && config_.checked.problems.empty())
+    if (config_.unreadable.message.empty() && config_.checked.problems.empty())
       config_.self = own_host(config_.checked.config, config_.own_name);
     return judge_config(config_);
   }

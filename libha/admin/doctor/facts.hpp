@@ -16,6 +16,7 @@
 #include "libha/api/words.hpp"
 #include "libha/base/proc/child.hpp"
 #include "libha/config/config.hpp"
+#include "libha/core/base/result.hpp"
 #include "libha/core/model/nfs_locks.hpp"
 #include "libha/features/guests/needs/path_probe.hpp"
 #include "libha/wire/shown_problem.hpp"
@@ -37,7 +38,7 @@ struct Setup {
 
 struct ConfigFacts {
   std::string file;
-  std::string unreadable;  // why; empty: `checked` is of its text
+  Error unreadable;  // why; empty: `checked` is of its text
   CheckedConfig checked;
   std::string own_name;
   const HostConfig* self{nullptr};  // in `checked`; nullptr also where that has problems
@@ -59,7 +60,7 @@ struct DaemonView {
     bool storage{false};
     std::optional<api::Power> power;
   };
-  std::string error;  // not empty: it does not answer, and nothing else is known
+  Error error;  // not empty: it does not answer, and nothing else is known
   std::string self;
   std::string decider;  // empty: none
   std::vector<Host> hosts;
@@ -75,7 +76,7 @@ struct DaemonView {
   std::map<std::string, std::vector<NfsClient>> nfs_clients{};  // of this host and of one other
   bool is_quorum_device{false};
 
-  [[nodiscard]] bool answers() const { return error.empty(); }
+  [[nodiscard]] bool answers() const { return error.message.empty(); }
 };
 
 struct OwnLink {
@@ -101,15 +102,15 @@ struct BmcProbe {
 };
 
 struct WatchdogFacts {
-  std::string device_error;       // empty: it is there, and of the right kind
-  std::string measurement_error;  // empty: `measurement` is good
+  std::string device_error;  // empty: it is there, and of the right kind
+  Error measurement_error;   // empty: `measurement` is good
   watchdog::Measurement measurement;
   bool may_sleep{false};
   std::optional<watchdog::Holder> holder;
 };
 
 struct VolumeFacts {
-  std::string error;                  // not empty: it cannot be opened, and nothing else is known
+  Error error;                        // not empty: it cannot be opened, and nothing else is known
   std::vector<std::string> warnings;  // about its superblocks
   std::string hold;                   // empty: it is in use
   std::uint32_t max_host_id{0};

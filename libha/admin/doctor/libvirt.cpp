@@ -36,10 +36,8 @@ CheckResult judge_libvirt(const needs::LibvirtState& state,
                      counted(static_cast<std::size_t>(state.running_guests), "guest") + " here"};
   const core::HypervisorVersions versions{state.libvirt_version, state.qemu_version};
   if (versions.known()) judge_versions(versions, migration, result);
-  for (const auto& unmet : core::unmet_transport(migration, versions)) {
-    const auto finding = failure_from(unmet, "");
-    result.warn("", finding.what, finding.remedy);
-  }
+  for (const auto& unmet : core::unmet_transport(migration, versions))
+    result.warn("", unmet.cause(), unmet.remedy());
   return result;
 }
 

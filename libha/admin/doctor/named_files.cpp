@@ -8,7 +8,7 @@
 namespace wardom::doctor {
 
 NamedFiles look_at_named_files(const Config& config, const std::set<std::string>& ignored) {
-  std::vector<ConfigProblem> problems;
+  std::vector<SettingError> errors;
   std::set<std::string> skipped;
   const auto skips = [&](const std::filesystem::path& file) {
     if (ignored.contains(file)) return true;
@@ -17,9 +17,9 @@ NamedFiles look_at_named_files(const Config& config, const std::set<std::string>
     return denied;
   };
   const auto check = [&](const std::string& key, const auto& result) {
-    if (!result) problems.push_back({0, 0, key, result.error().message});
+    if (!result) errors.push_back({key, result.error()});
   };
-  problems = fence_agent::check_devices(config, skips);
+  errors = fence_agent::check_devices(config, skips);
   if (!skips(config.cluster.key_file)) check("cluster.key_file", load_key(config.cluster.key_file));
   std::set<std::pair<std::filesystem::path, BmcProtocol>> seen;
   for (const auto& host : config.hosts)
@@ -36,7 +36,7 @@ NamedFiles look_at_named_files(const Config& config, const std::set<std::string>
       if (!file.empty() && !skips(file)) check("report." + sink.name, load_secret(file));
   if (config.ceph && !skips(config.ceph->key_file))
     check("ceph.key_file", load_ceph_key(config.ceph->key_file));
-  return {std::move(problems), std::move(skipped)};
+  return {std::move(errors), std::move(skipped)};
 }
 
 }  // namespace wardom::doctor

@@ -6,11 +6,12 @@
 #include <vector>
 
 #include "libha/config/config.hpp"
+#include "libha/config/setting_error.hpp"
 
 namespace wardom::doctor {
 
 struct NamedFiles {
-  std::vector<ConfigProblem> problems;
+  std::vector<SettingError> errors;
   std::set<std::string> skipped;  // this user may not read them
 };
 // Reads them as wardomd would, but for the `ignored` paths.

@@ -3,7 +3,8 @@
 #include <boost/algorithm/string/case_conv.hpp>
 #include <cerrno>
 #include <cstring>
-#include <utility>
+#include <map>
+#include <tuple>
 
 #include "libha/adapters/cluster/pacemaker/values.hpp"
 #include "libha/admin/doctor/checks.hpp"
@@ -62,17 +63,16 @@ void judge_device(const CibFacts::FenceDevice& device, seconds cluster_timeout, 
 
 // Resources with the same fault share a finding.
 void judge_guests(const CibFacts& cib, seconds proof, CheckResult& result) {
-  std::map<std::pair<std::string, Outcome>, std::vector<std::string>> ids_by_fault;
+  std::map<std::tuple<std::string, std::string, Outcome>, std::vector<std::string>> ids_by_fault;
   for (const auto& guest : cib.guests) {
-    ids_by_fault[{ctl::check_start_timeout(guest.start_timeout, {proof}), Outcome::failed}]
-        .push_back(guest.id);
-    ids_by_fault[{ctl::check_stop_timeout(guest.stop_timeout), Outcome::warning}].push_back(
-        guest.id);
+    if (const auto fault = ctl::check_start_timeout(guest.start_timeout, {proof}))
+      ids_by_fault[{fault->cause(), fault->remedy(), Outcome::failed}].push_back(guest.id);
+    if (const auto fault = ctl::check_stop_timeout(guest.stop_timeout))
+      ids_by_fault[{fault->cause(), fault->remedy(), Outcome::warning}].push_back(guest.id);
   }
   for (const auto& [fault, ids] : ids_by_fault) {
-    if (fault.first.empty()) continue;
-    const auto told = failure_from(fault.first, "");
-    result.findings.push_back({fault.second, listed(ids), told.what, told.remedy});
+    const auto& [what, remedy, severity] = fault;
+    result.findings.push_back({severity, listed(ids), what, remedy});
   }
 }
 

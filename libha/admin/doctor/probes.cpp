@@ -82,7 +82,7 @@ SharedPath probe_path(const std::string& path, Timeout timeout) {
 DaemonView probe_daemon(const std::string& socket, Timeout timeout) {
   const auto unanswered = [](const control::Answer& answer) {
     DaemonView silent;
-    silent.error = answer.error;
+    silent.error = answer.why_unheard.value_or(Error{answer.error});
     silent.refuses = answer.exit_code == kRefused;
     return silent;
   };
@@ -177,7 +177,7 @@ WatchdogFacts probe_watchdog(const Config::Watchdog& wanted) {
   if (const auto measured = watchdog::load_measurement(watchdog::kDefaultMeasurement))
     facts.measurement = measured.value();
   else
-    facts.measurement_error = measured.error().message;
+    facts.measurement_error = measured.error();
   facts.may_sleep = !watchdog::suspend_is_excluded();
   facts.holder = watchdog::find_holder(wanted.device->string());
   return facts;

@@ -36,10 +36,9 @@ CheckResult failed(std::string where, std::string what, std::string remedy, core
   return result;
 }
 
-Finding failure_from(const std::string& message, const std::string& default_remedy) {
-  const auto at = message.find("; ");
-  if (at == std::string::npos) return {Outcome::failed, "", message, default_remedy};
-  return {Outcome::failed, "", message.substr(0, at), message.substr(at + 2)};
+Finding failure_from(const Error& error, const std::string& default_remedy) {
+  const auto remedy = error.remedy();
+  return {Outcome::failed, "", error.cause(), remedy.empty() ? default_remedy : remedy};
 }
 
 std::string counted(std::size_t number, const std::string& noun) {

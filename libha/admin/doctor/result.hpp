@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "libha/core/base/result.hpp"
 #include "libha/core/model/problem.hpp"
 
 namespace wardom::doctor {
@@ -39,8 +40,8 @@ CheckResult skipped(std::string why);
 CheckResult needs_root();
 CheckResult failed(std::string where, std::string what, std::string remedy,
                    core::ProblemId id = {});
-// From one of Wardom's messages of the form "what is wrong; what to do".
-Finding failure_from(const std::string& message, const std::string& default_remedy);
+// `default_remedy`: for an error that has none of its own.
+Finding failure_from(const Error& error, const std::string& default_remedy);
 
 // "1 host", "2 hosts".
 std::string counted(std::size_t number, const std::string& noun);

@@ -139,7 +139,7 @@ CheckResult judge_names(const Setup& setup, const RingFacts& ring,
                          : "corosync's nodes match the hosts of wardom.toml"};
   add_node_findings(setup, ring.nodes, "", result);
   if (!in_file) {
-    result.findings.push_back(failure_from(in_file.error().message, install));
+    result.findings.push_back(failure_from(in_file.error(), install));
     return result;
   }
   if (in_file.value().empty()) result.fail(file, "has no nodelist", install);

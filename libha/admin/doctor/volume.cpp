@@ -7,7 +7,7 @@ CheckResult judge_volume(const Setup& setup, const VolumeFacts& facts) {
   const auto path = setup.config.volume.path.string();
   CheckResult result{path + " is readable; D + L_late is " + std::to_string(facts.slowest_proof_s) +
                      " s"};
-  if (!facts.error.empty()) {
+  if (!facts.error.message.empty()) {
     result.findings.push_back(failure_from(
         facts.error, "check this host's path to the storage, and volume.path in wardom.toml"));
     return result;

@@ -15,7 +15,8 @@ namespace {
 
 // Every field, for the way out of the reading process.
 void each_field(VolumeFacts& facts, const auto& visit) {
-  visit(facts.error);
+  visit(facts.error.message);
+  visit(facts.error.remedy_bytes);
   visit(facts.warnings);
   visit(facts.hold);
   visit(facts.max_host_id);
@@ -67,7 +68,7 @@ VolumeFacts read_volume(const Setup& setup, bool watch_heartbeats, Timeout watch
   const auto opened = disk::VolumeFile::open(config.volume.path.string(), disk::Access::read_only,
                                              {config.cluster.name, config.volume.uuid});
   if (!opened) {
-    facts.error = opened.error().message;
+    facts.error = {.message = opened.error().message, .remedy_bytes = opened.error().remedy_bytes};
     facts.denied = is_denied(config.volume.path);
     return facts;
   }
@@ -118,8 +119,9 @@ VolumeFacts probe_volume(const Setup& setup, bool watch_heartbeats, Timeout time
       watch_heartbeats ? timeout + watch_limit : timeout);
   VolumeFacts facts;
   if (read.text.empty()) {
-    facts.error = setup.config.volume.path.string() +
-                  (read.timed_out ? ": reads do not complete" : ": the reading process died");
+    facts.error.message =
+        setup.config.volume.path.string() +
+        (read.timed_out ? ": reads do not complete" : ": the reading process died");
     return facts;
   }
   boost::json::parse_options any_bytes;

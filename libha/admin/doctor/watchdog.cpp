@@ -20,15 +20,13 @@ CheckResult judge_watchdog(const Config::Watchdog& wanted, const WatchdogFacts& 
                                        : " is ready, and not armed");
   if (wanted.lab) return result;
   // The keeper's descriptor is open in systemd too.
-  if (facts.holder && leased == false &&
-      facts.holder->who.find("wardom-keeper") == std::string::npos)
+  if (facts.holder && leased == false && facts.holder->program != "wardom-keeper")
     result.fail(device, facts.holder->who, facts.holder->remedy);
   const std::string measure =
       "move this host's guests away, and run `wardomctl host measure-watchdog`, which RESETS it";
-  if (!facts.measurement_error.empty())
-    result.fail(device,
-                "has no usable measurement: " + failure_from(facts.measurement_error, "").what,
-                measure, "watchdog-unmeasured"_problem);
+  if (!facts.measurement_error.message.empty())
+    result.fail(device, "has no usable measurement: " + facts.measurement_error.cause(), measure,
+                "watchdog-unmeasured"_problem);
   else if (facts.measurement.timeout > wanted.timeout)
     result.fail(device,
                 "was measured with a timeout of " + wardom::to_text(facts.measurement.timeout) +

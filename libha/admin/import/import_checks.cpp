@@ -92,23 +92,25 @@ SlowestProof slowest_proof_in(const api::Profile& profile) {
   return {round<std::chrono::seconds>(lease_silence(Timing{}) + kUsualLateWrites), true};
 }
 
-std::string check_start_timeout(const std::optional<std::string>& timeout,
-                                const SlowestProof& proof) {
+std::optional<Error> check_start_timeout(const std::optional<std::string>& timeout,
+                                         const SlowestProof& proof) {
   const auto start = op_timeout(timeout);
   if (start.time > proof.time + kStartMargin) return {};
   const auto advised = std::max(kAdvisedTimeout, proof.time + kAdvisedStartMargin);
-  return "the start timeout is " + start.text +
-         ", but a start may first wait D + L_late = " + in_seconds(proof.time) +
-         (proof.assumed ? " (the default; wardomd did not tell this cluster's)" : "") +
-         " for a proof, and would fail; set `op start timeout=" + std::to_string(advised.count()) +
-         "s`";
+  return with_remedy(
+      "the start timeout is " + start.text +
+          ", but a start may first wait D + L_late = " + in_seconds(proof.time) +
+          (proof.assumed ? " (the default; wardomd did not tell this cluster's)" : "") +
+          " for a proof, and would fail",
+      "set `op start timeout=" + std::to_string(advised.count()) + "s`");
 }
 
-std::string check_stop_timeout(const std::optional<std::string>& timeout) {
+std::optional<Error> check_stop_timeout(const std::optional<std::string>& timeout) {
   const auto stop = op_timeout(timeout);
   if (stop.time >= kLeastStopTimeout) return {};
-  return "the stop timeout is " + stop.text + ", and Pacemaker fences a node whose stop is late; " +
-         "set `op stop timeout=" + std::to_string(kAdvisedTimeout.count()) + "s`";
+  return with_remedy(
+      "the stop timeout is " + stop.text + ", and Pacemaker fences a node whose stop is late",
+      "set `op stop timeout=" + std::to_string(kAdvisedTimeout.count()) + "s`");
 }
 
 }  // namespace wardom::ctl

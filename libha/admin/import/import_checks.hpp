@@ -7,6 +7,7 @@
 #include <string>
 
 #include "libha/api/status.hpp"
+#include "libha/core/base/result.hpp"
 
 namespace wardom::ctl {
 
@@ -28,8 +29,8 @@ SlowestProof slowest_proof(const std::string& socket);
 SlowestProof slowest_proof_in(const api::Profile& profile);
 
 // Each returns a warning, or nothing. `timeout`: as the CIB spells it; nullopt: it sets none.
-std::string check_start_timeout(const std::optional<std::string>& timeout,
-                                const SlowestProof& proof);
-std::string check_stop_timeout(const std::optional<std::string>& timeout);
+std::optional<Error> check_start_timeout(const std::optional<std::string>& timeout,
+                                         const SlowestProof& proof);
+std::optional<Error> check_stop_timeout(const std::optional<std::string>& timeout);
 
 }  // namespace wardom::ctl

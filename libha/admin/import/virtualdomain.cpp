@@ -198,7 +198,7 @@ class Importer {
         judge_files(unit, resource, one);
         for (auto risk : {check_start_timeout(cib_.timeout_of(resource, "start"), proof_),
                           check_stop_timeout(cib_.timeout_of(resource, "stop"))})
-          if (!risk.empty()) one.risks.push_back(std::move(risk));
+          if (risk) one.risks.push_back(std::move(risk->message));
         if (migrates(unit, resource))
           one.warnings.push_back("allow-migrate needs [migration] in wardom.toml of all hosts; "
                                  "without it Pacemaker's moves stop the guest, and boot it anew");

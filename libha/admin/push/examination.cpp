@@ -151,7 +151,8 @@ class Examination {
     }
     // What is brought along was checked where it comes from.
     const std::set<std::string> brought(plan_.writes.begin(), plan_.writes.end());
-    for (const auto& problem : doctor::look_at_named_files(config_, brought).problems)
+    for (const auto& problem :
+         config_problems(doctor::look_at_named_files(config_, brought).errors))
       plan_.faults.push_back(to_text(problem, "wardom.toml"));
     for (const auto& address : {self_.mgmt, self_.storage})
       if (!is_own_address(address))

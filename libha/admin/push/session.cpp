@@ -103,7 +103,7 @@ class Session {
     const auto text = read_config_file(options_.file);
     if (!text) return {text.error().message};
     auto [config, problems] = check_config(text.value());
-    if (problems.empty()) problems = doctor::look_at_named_files(config).problems;
+    if (problems.empty()) problems = config_problems(doctor::look_at_named_files(config).errors);
     Errors faults;
     for (const auto& problem : problems) faults.push_back(to_text(problem, options_.file));
     if (config.migration && faults.empty())

@@ -32,6 +32,7 @@ struct Answer {
   // It was turned away for a limit on users who are not root, and nothing was done.
   std::optional<std::chrono::milliseconds> retry_after{};
   ErrorId error_id{ErrorId::none};
+  std::optional<Error> why_unheard{};  // `error` with its remedy apart, if wardomd did not answer
 };
 
 // The words of the command that a person has given, such as "quorum status". Unless this is root,

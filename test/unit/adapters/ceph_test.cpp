@@ -74,11 +74,11 @@ TEST_CASE("a_mapped_image_is_read_from_sysfs_and_judged") {
   CHECK_FALSE(ceph::mapped_image(device + "pool", root));
   fs::remove_all(root);
   CHECK(image.address == "2001:db8::7");
-  CHECK_THAT(ceph::why_unsafe(image), Contains("rbd/wardom has exclusive-lock"));
+  CHECK_THAT(ceph::why_unsafe(image).message, Contains("rbd/wardom has exclusive-lock"));
   image.features = 1;
-  CHECK(ceph::why_unsafe(image).empty());
+  CHECK(ceph::why_unsafe(image).message.empty());
   image.reads_replicas = true;
-  CHECK_THAT(ceph::why_unsafe(image), Contains("read_from_replica"));
+  CHECK_THAT(ceph::why_unsafe(image).message, Contains("read_from_replica"));
 }
 
 TEST_CASE("setup_takes_a_keyring_of_one_user_or_a_key_alone") {

@@ -75,7 +75,7 @@ struct Healthy {
 
   void stop_daemon() {
     daemon = {};
-    daemon.error = "wardomd does not answer; start it";
+    daemon.error = with_remedy("wardomd does not answer", "start it");
   }
 };
 
@@ -91,25 +91,36 @@ TEST_CASE_METHOD(Healthy, "a_daemon_without_the_volume_knows_no_proof_and_no_dec
 }
 
 TEST_CASE_METHOD(Healthy, "config_faults_have_their_place") {
-  ConfigFacts facts{"w.toml", "", check_config(kTwoHosts), "n9"};
+  ConfigFacts facts{"w.toml", {}, check_config(kTwoHosts), "n9"};
   CHECK_THAT(told(judge_config(facts)), is("failed", "has no host \"n9\""));
   facts.self = &config.hosts.front();
   CHECK_THAT(told(judge_config(facts)), is("ok", "n1 is one of 2 hosts in domain d1"));
   facts.root = false;
   CHECK_THAT(told(judge_config(facts)), is("warning", "as root"));
   auto denied = facts;
-  denied.unreadable = "w.toml: Permission denied";
+  denied.unreadable.message = "w.toml: Permission denied";
   denied.denied = true;
   CHECK_THAT(told(judge_config(denied)), is("warning", "as root"));
   facts.checked = check_config("\n[cluster\n");
   CHECK_THAT(told(judge_config(facts)), is("failed", "w.toml:2:"));
-  CHECK_THAT(told(judge_secrets({{0, 0, "cluster.key_file", "others can read it; chmod"}})),
-             is("failed", "[cluster.key_file|others can read it|chmod]"));
+  CHECK_THAT(
+      told(judge_secrets({{"cluster.key_file", with_remedy("others can read it", "chmod")}})),
+      is("failed", "[cluster.key_file|others can read it|chmod]"));
+}
+
+TEST_CASE("a_path_with_a_semicolon_is_not_cut") {
+  const std::string path = "/nonexistent/a; b";
+  const auto own = failure_from(read_config_file(path).error(), "the default");
+  CHECK(own.what == path + ": No such file or directory");
+  CHECK(own.remedy == "see wardom.toml(5) for what belongs in it");
+  const auto plain = failure_from(load_key(path).error(), "the default");
+  CHECK(plain.what == path + ": cannot be opened: No such file or directory");
+  CHECK(plain.remedy == "the default");
 }
 
 TEST_CASE("a_daemon_that_refuses_the_user_has_not_failed") {
   DaemonView refusing;
-  refusing.error = "status needs the role viewer";
+  refusing.error.message = "status needs the role viewer";
   refusing.refuses = true;
   CHECK_THAT(told(judge_services(refusing, false)), is("skipped", "needs root"));
   CHECK_THAT(told(judge_domain(refusing)), is("skipped", "needs root"));
@@ -198,7 +209,8 @@ TEST_CASE_METHOD(Healthy, "bmcs_are_judged_by_the_daemon_or_else_by_the_fence_ag
              is("failed", "its power cannot be read: no answer"));
   CHECK_THAT(by({2, ""}), is("warning", "reads off"));
   CHECK(by({1, "fence_wardom: its BMC is disabled; correct it\n"}) ==
-        "failed [n2|its power cannot be read: its BMC is disabled|correct it]");
+        "failed [n2|its power cannot be read: its BMC is disabled; correct it|"
+        "check the BMC, its network, and its entry in wardom.toml]");
   CHECK_THAT(by({std::nullopt, "", 0, true}), is("failed", "did not answer in time"));
   CHECK_THAT(by({std::nullopt, "", ENOENT}), is("failed", "fence_wardom cannot be run"));
   config.hosts[0].bmc.reset();
@@ -219,7 +231,7 @@ TEST_CASE_METHOD(Healthy, "the_watchdog_must_be_measured_free_and_awake") {
   CHECK_THAT(when(true), is("failed", "sleep.target"));
   facts.measurement.timeout *= 2;
   CHECK_THAT(when(true), is("failed", "was measured with a timeout of 10s"));
-  facts.measurement_error = "not measured; do it";
+  facts.measurement_error = with_remedy("not measured", "do it");
   CHECK_THAT(when(false), is("failed", "not measured|move this host's guests away"));
   facts.device_error = "No such file";
   CHECK_THAT(when(false), is("failed", "/dev/watchdog0|No such file"));
@@ -310,7 +322,7 @@ TEST_CASE_METHOD(Healthy, "the_volume_must_fit_the_configuration") {
   facts.damaged = {"n1"};
   for (const char* words : {"n2|no room", "has T_F = 6s", "n1|damaged"})
     CHECK_THAT(now(), is("failed", words));
-  facts.error = "is another cluster's; name the right one";
+  facts.error = with_remedy("is another cluster's", "name the right one");
   CHECK(now() == "failed [|is another cluster's|name the right one]");
 }
 

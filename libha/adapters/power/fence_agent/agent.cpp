@@ -103,7 +103,7 @@ Result<Agent> Agent::create(const PowerDevice& device) {
     const auto secret = load_secret(file);
     if (!secret) return secret.error();
     if (std::ranges::any_of(secret.value(), [](unsigned char c) { return c < ' '; }))
-      return failure(file.native() + ": its first line has a control character; remove it");
+      return with_remedy(file.native() + ": its first line has a control character", "remove it");
     agent.parameters_ += protocol_line(name, secret.value());
     for (auto& spelling : spellings_of(secret.value()))
       if (!spelling.empty()) agent.secrets_.push_back(std::move(spelling));

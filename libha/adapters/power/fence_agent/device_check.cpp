@@ -38,23 +38,22 @@ Result<Metadata> read_metadata(const std::filesystem::path& agent) {
                                    {.max_output = kMaxMetadataBytes, .isolated = true});
   const auto& path = agent.native();
   if (ran.start_error != 0)
-    return failure(path + " cannot be run: " + std::strerror(ran.start_error) +
-                   "; correct the name, or install the package fence-agents");
+    return with_remedy(path + " cannot be run: " + std::strerror(ran.start_error),
+                       "correct the name, or install the package fence-agents");
   // Python's warnings may come first.
   const auto start = std::min(ran.said.find("<resource-agent"), ran.said.size());
   pugi::xml_document document;
   if (ran.code != 0 || !document.load_string(ran.said.c_str() + start))
-    return failure(path + " prints no metadata; see what `" + path + " -o metadata` says");
+    return with_remedy(path + " prints no metadata", "see what `" + path + " -o metadata` says");
   const auto root = document.child("resource-agent");
   const auto action = [&](const char* name) {
     return root.child("actions").find_child_by_attribute("action", "name", name);
   };
   if (!action("status") || !action("off"))
-    return failure(path + " cannot switch off and read the state back; choose another agent");
+    return with_remedy(path + " cannot switch off and read the state back", "choose another agent");
   if (action("on").attribute("automatic").as_bool())
-    return failure(path +
-                   " cuts a host off its storage or network, and not off its power; choose "
-                   "another agent");
+    return with_remedy(path + " cuts a host off its storage or network, and not off its power",
+                       "choose another agent");
   Metadata metadata;
   for (const auto parameter : root.child("parameters").children("parameter")) {
     const auto name = parameter_name(parameter.attribute("name"));
@@ -81,24 +80,24 @@ class DeviceCheck {
     const auto key = "power_device." + device.name;
     if (with_secrets)
       if (const auto agent = Agent::create(device); !agent)
-        report(key + ".secret_files", agent.error().message + users_of(index));
+        report(key + ".secret_files", with_users(agent.error(), index));
     auto known = agents_.find(device.agent);
     if (known == agents_.end())
       known = agents_.emplace(device.agent, read_metadata(device.agent)).first;
-    if (!known->second)
-      return report(key + ".agent", known->second.error().message + users_of(index));
+    if (!known->second) return report(key + ".agent", with_users(known->second.error(), index));
     check_parameters(device, known->second.value(), key);
     check_flags(device, known->second.value(), key);
     check_programs(device, known->second.value(), key);
     check_plugs(index, known->second.value());
   }
-  std::vector<ConfigProblem> take() { return std::move(problems_); }
+  std::vector<SettingError> take() { return std::move(problems_); }
 
  private:
-  void report(std::string key, std::string what) {
+  void report(std::string key, Error error) {
     if (problems_.size() < kMaxConfigProblems)
-      problems_.push_back({0, 0, std::move(key), std::move(what)});
+      problems_.push_back({std::move(key), std::move(error)});
   }
+  void report(std::string key, std::string what) { report(std::move(key), Error{std::move(what)}); }
 
   template <class Visit>
   void each_outlet(std::size_t device, Visit visit) const {
@@ -116,6 +115,11 @@ class DeviceCheck {
       if (++count <= kNamed) names += (count == 1 ? "" : ", ") + host.name;
     });
     return count == 0 ? "" : " (it feeds " + names + (count > kNamed ? " and more)" : ")");
+  }
+
+  Error with_users(const Error& error, std::size_t device) const {
+    if (error.remedy().empty()) return {error.message + users_of(device)};
+    return with_remedy(error.cause(), error.remedy() + users_of(device));
   }
 
   void check_parameters(const PowerDevice& device, const Metadata& metadata,
@@ -160,7 +164,7 @@ class DeviceCheck {
       const auto& path = given == device.parameters.end() ? usual : given->second;
       if (path.starts_with('/') && ::access(path.c_str(), X_OK) != 0)
         report(key + ".agent",
-               ("needs " + path).append("; install that program, or correct `" + name + "`"));
+               with_remedy("needs " + path, "install that program, or correct `" + name + "`"));
     }
   }
 
@@ -179,16 +183,17 @@ class DeviceCheck {
 
   const Config& config_;
   std::map<std::filesystem::path, Result<Metadata>> agents_;
-  std::vector<ConfigProblem> problems_;
+  std::vector<SettingError> problems_;
 };
 
 }  // namespace
 
 std::vector<ConfigProblem> check_devices(const Config& config, bool with_secrets) {
-  return check_devices(config, [&](const std::filesystem::path&) { return !with_secrets; });
+  return config_problems(
+      check_devices(config, [&](const std::filesystem::path&) { return !with_secrets; }));
 }
 
-std::vector<ConfigProblem> check_devices(
+std::vector<SettingError> check_devices(
     const Config& config, const std::function<bool(const std::filesystem::path&)>& skips) {
   DeviceCheck check(config);
   const auto is_skipped = [&](const auto& secret) { return skips(secret.second); };
@@ -202,7 +207,7 @@ std::vector<ConfigProblem> check_devices(const Config& config, const OutletSet& 
   std::set<std::size_t> checked;
   for (const auto& outlet : set.outlets)
     if (checked.insert(outlet.device).second) check.check(outlet.device, false);
-  return check.take();
+  return config_problems(check.take());
 }
 
 std::vector<core::Problem> unconfirmed_outlets(const HostConfig& host) {

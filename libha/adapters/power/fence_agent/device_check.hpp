@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "libha/config/config.hpp"
+#include "libha/config/setting_error.hpp"
 #include "libha/core/model/problem.hpp"
 
 namespace wardom::fence_agent {
@@ -16,7 +17,7 @@ namespace wardom::fence_agent {
 // with_secrets: their files are read too.
 std::vector<ConfigProblem> check_devices(const Config& config, bool with_secrets);
 // The same with the secrets of each device of which no file is skipped.
-std::vector<ConfigProblem> check_devices(
+std::vector<SettingError> check_devices(
     const Config& config, const std::function<bool(const std::filesystem::path&)>& skips);
 // The same for the devices of one set, without their secrets.
 std::vector<ConfigProblem> check_devices(const Config& config, const OutletSet& set);

@@ -79,8 +79,8 @@ Result<void> refuse_cached_loop(const std::string& path, int fd) {
   loop_info64 info{};
   if (::ioctl(fd, LOOP_GET_STATUS64, &info) != 0) return success();
   if ((info.lo_flags & LO_FLAGS_DIRECT_IO) != 0) return success();
-  return failure(path + ": a loop device that caches, so that a host would see its own past; "
-                        "attach it with `losetup --direct-io=on`");
+  return with_remedy(path + ": a loop device that caches, so that a host would see its own past",
+                     "attach it with `losetup --direct-io=on`");
 }
 
 }  // namespace
@@ -102,9 +102,9 @@ Result<std::unique_ptr<BlockIo>> open_direct(const std::string& path, Access acc
   const int mode = access == Access::read_only ? O_RDONLY : O_RDWR;
   proc::Descriptor file(::open(path.c_str(), mode | O_DIRECT | O_DSYNC | O_CLOEXEC));
   if (file.get() < 0 && errno == EINVAL)
-    return failure(path + ": its file system cannot do direct I/O (O_DIRECT), and through a cache "
-                          "a host would see its own past; use a block device, NFS, or a file on "
-                          "ext4, XFS or the like");
+    return with_remedy(path + ": its file system cannot do direct I/O (O_DIRECT), and through a "
+                              "cache a host would see its own past",
+                       "use a block device, NFS, or a file on ext4, XFS or the like");
   if (file.get() < 0) return failure(path + ": cannot open: " + std::strerror(errno));
   const auto size = size_of(path, file.get());
   if (!size) return failure(size.error().message);

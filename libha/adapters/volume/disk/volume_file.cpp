@@ -38,10 +38,16 @@ SuperblockCopy read_copy(BlockIo& io, std::uint8_t number) {
   return copy;
 }
 
+VolumeError volume_error(Trouble trouble, const Error& error) {
+  return {trouble, error.message, error.remedy_bytes};
+}
+
 VolumeError unknown_version(const std::string& name) {
-  return {Trouble::unknown_version,
-          name + ": formatted by another version of Wardom (this one knows format " +
-              std::to_string(wire::kFormatVersion) + "); use that version's programs"};
+  return volume_error(
+      Trouble::unknown_version,
+      with_remedy(name + ": formatted by another version of Wardom (this one knows format " +
+                      std::to_string(wire::kFormatVersion) + ")",
+                  "use that version's programs"));
 }
 
 VolumeError no_copy(const SuperblockCopies& copies, const std::string& name) {
@@ -53,10 +59,12 @@ VolumeError no_copy(const SuperblockCopies& copies, const std::string& name) {
   if (auto c = any(ExtentState::unreadable); c != copies.end())
     return {Trouble::unreachable, c->trouble};
   if (std::any_of(copies.begin(), copies.end(), [](const auto& c) { return c.magic; }))
-    return {Trouble::damaged, name + ": no superblock passes its checks; restore the volume, or "
-                                     "stop the cluster and format it anew"};
-  return {Trouble::not_formatted,
-          name + ": not a Wardom state volume; format it with `wardomctl volume format`"};
+    return volume_error(Trouble::damaged,
+                        with_remedy(name + ": no superblock passes its checks",
+                                    "restore the volume, or stop the cluster and format it anew"));
+  return volume_error(Trouble::not_formatted,
+                      with_remedy(name + ": not a Wardom state volume",
+                                  "format it with `wardomctl volume format`"));
 }
 
 Result<void> write_copy(BlockIo& io, std::uint8_t number, const wire::Superblock& superblock,
@@ -91,10 +99,11 @@ VolumeResult<Superblocks> read_superblocks(BlockIo& io, const std::string& name)
   }
   if (best == nullptr) return no_copy(copies, name);
   if (contradict(copies))
-    return VolumeError{Trouble::damaged,
-                       name + ": its superblocks contradict each other; what they lead to is still "
-                              "there: `wardomctl volume repair " + name +
-                           " --region superblock` shows what each says, and asks which one holds"};
+    return volume_error(
+        Trouble::damaged,
+        with_remedy(name + ": its superblocks contradict each other",
+                    "what they lead to is still there: `wardomctl volume repair " + name +
+                        " --region superblock` shows what each says, and asks which one holds"));
   Superblocks found{best->said->geometry, best->said->state, {}};
   for (std::size_t i = 0; i < copies.size(); ++i) {
     const auto& copy = copies[i];
@@ -193,7 +202,7 @@ VolumeFile VolumeFile::supposed(std::shared_ptr<BlockIo> io, const wire::Superbl
 VolumeResult<VolumeFile> VolumeFile::open(const std::string& path, Access access,
                                           const Wanted& wanted) {
   auto io = open_direct(path, access);
-  if (!io) return VolumeError{Trouble::unreachable, io.error().message};
+  if (!io) return volume_error(Trouble::unreachable, io.error());
   return over(std::shared_ptr<BlockIo>(std::move(io).value()), path, wanted);
 }
 

@@ -28,6 +28,7 @@ enum class Trouble : std::uint8_t {
 struct VolumeError {
   Trouble trouble{Trouble::unreachable};
   std::string message;  // names the path and says what to do
+  std::uint32_t remedy_bytes{0};  // as in Error
 };
 template <class T>
 using VolumeResult =

@@ -129,8 +129,8 @@ std::optional<Holder> find_holder(const std::string& device, const std::string& 
   const auto proc = root + "/proc";
   const auto all = candidates_in(proc);
   const auto named = [&](const char* verb, const Candidate& one) {
-    return Holder{verb + one.name + " (pid " + std::to_string(one.pid) + ")",
-                  remedy_for(one, root)};
+    return Holder{verb + one.name + " (pid " + std::to_string(one.pid) + ")", remedy_for(one, root),
+                  one.name};
   };
   std::error_code error;
   const auto path = fs::weakly_canonical(device, error);
@@ -141,7 +141,8 @@ std::optional<Holder> find_holder(const std::string& device, const std::string& 
   }
   // systemd opens it before any service starts.
   if (runtime_watchdog_file(root)) {
-    return Holder{"is probably held by systemd (RuntimeWatchdogSec=)", remedy_for_systemd(root)};
+    return Holder{"is probably held by systemd (RuntimeWatchdogSec=)", remedy_for_systemd(root),
+                  "systemd"};
   }
   if (!all.empty() && all.front().uses_watchdogs()) {
     return named("is probably held by ", all.front());

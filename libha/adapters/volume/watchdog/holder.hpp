@@ -9,6 +9,7 @@ namespace wardom::watchdog {
 struct Holder {
   std::string who;  // "is held by sbd (pid 812)"
   std::string remedy;
+  std::string program{};  // "sbd"
 };
 
 // Goes by the open files in /proc. The keeper's unit may not read those of other services, so

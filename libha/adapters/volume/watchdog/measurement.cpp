@@ -73,19 +73,19 @@ Result<Measurement> parse_measurement(std::string_view text) {
     m.timeout = milliseconds{timeout};
     if (m.fingerprint != 0 && to_json(m) == text) return m;
   }
-  return failure("is not as `wardomctl host measure-watchdog` writes it; measure again");
+  return with_remedy("is not as `wardomctl host measure-watchdog` writes it", "measure again");
 }
 
 Result<Measurement> load_measurement(const std::string& path) {
   std::ifstream file(path, std::ios::binary);
   if (!file)
-    return failure(path + ": " + std::strerror(errno) +
-                   "; `wardomctl host measure-watchdog` makes it");
+    return with_remedy(path + ": " + std::strerror(errno),
+                       "`wardomctl host measure-watchdog` makes it");
   std::string text(kMaxFileBytes, '\0');
   file.read(text.data(), static_cast<std::streamsize>(text.size()));
   text.resize(static_cast<std::size_t>(file.gcount()));
   auto measured = parse_measurement(text);
-  if (!measured) return failure(path + ": " + measured.error().message);
+  if (!measured) measured.error().message.insert(0, path + ": ");
   return measured;
 }
 

@@ -61,7 +61,7 @@ void describe_device(dev_t number, VolumeView& view) {
 
 Result<void> describe_content(const std::string& path, VolumeView& view) {
   if (const auto image = ceph::mapped_image(path))
-    if (auto why = ceph::why_unsafe(*image); !why.empty()) return failure(std::move(why));
+    if (auto why = ceph::why_unsafe(*image); !why.message.empty()) return why;
   auto opened = disk::open_direct(path, disk::Access::read_only);
   if (!opened) return opened.error();
   view.bytes = opened.value()->size();
