@@ -2,6 +2,8 @@
 // these names (api/error_reply.hpp), so none is removed or spelt otherwise.
 #pragma once
 
+#include <boost/describe/enum.hpp>
+
 #include "libha/core/base/result.hpp"
 
 namespace wardom {
@@ -13,5 +15,6 @@ enum class ErrorId : std::uint8_t {
   no_such_host,
   no_such_guest,
 };
+BOOST_DESCRIBE_ENUM(ErrorId, none, unknown_request, bad_request, no_such_host, no_such_guest)
 
 }  // namespace wardom

@@ -12,7 +12,19 @@ enum class ErrorId : std::uint8_t;  // error_id.hpp
 struct Error {
   std::string message;
   ErrorId id{};
+  std::uint32_t remedy_bytes{0};  // at the end of `message`; 0: it has none that stands apart
+
+  // For who shows the two apart.
+  std::string cause() const {
+    return remedy_bytes == 0 ? message : message.substr(0, message.size() - remedy_bytes - 2);
+  }
+  std::string remedy() const { return message.substr(message.size() - remedy_bytes); }
 };
+
+// "CAUSE; REMEDY". More may be put before its message, but nothing after it.
+inline Error with_remedy(const std::string& cause, const std::string& remedy) {
+  return {cause + "; " + remedy, {}, static_cast<std::uint32_t>(remedy.size())};
+}
 
 template <class T>
 using Result = boost::outcome_v2::basic_result<T, Error, boost::outcome_v2::policy::terminate>;

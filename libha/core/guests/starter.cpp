@@ -676,7 +676,6 @@ bool Starter::advance_cancelling(GuestId guest, Cancelling& cancelling, Turn& tu
     cancelling.drain.reset();
     cancelling.kill_at = now;
   }
-  cancelling.overdue = !cancelling.drain && now - cancelling.since >= kCancelEndsWithin;
   if (cancelling.drain) {
     // An abort that is still in progress could hit the guest's next start on this host.
     if (cancelling.aborting ||
@@ -815,12 +814,13 @@ Instant Starter::next_deadline() const {
   return next;
 }
 
-void Starter::add_problems(std::vector<Problem>& list) const {
+void Starter::add_problems(std::vector<Problem>& list, Instant now) const {
   add_start_problems(board_, evidence_, list);
   // An arrival is not ended without libvirt, which alone knows whether the guest has run here.
   for (const auto& own : table_.entries())
     if (const auto* cancelling = step_of<Cancelling>(own.guest);
-        cancelling != nullptr && cancelling->overdue && own.phase == GuestPhase::claimed_incoming)
+        cancelling != nullptr && !cancelling->drain &&
+        now - cancelling->since >= kCancelEndsWithin && own.phase == GuestPhase::claimed_incoming)
       list.push_back({"migration-stuck/arrival"_problem, about_guest(own.name)});
 }
 

@@ -100,7 +100,7 @@ class Starter {
   Instant listing_deadline() const;
   // All other timeouts and retries.
   Instant next_deadline() const;
-  void add_problems(std::vector<Problem>& list) const;
+  void add_problems(std::vector<Problem>& list, Instant now) const;
 
  private:
   struct Claiming {
@@ -142,7 +142,6 @@ class Starter {
     Instant abort_at{Instant::never()};  // from then on it is ended without libvirt
     std::optional<Ticket> aborting{};
     Instant since{};
-    bool overdue{false};
   };
   struct PendingStart {
     Assignment assignment;

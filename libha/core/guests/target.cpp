@@ -304,7 +304,7 @@ std::vector<Problem> Target::problems(Instant now) const {
   guests_.add_problems(list);
   releaser_.add_problems(list);
   gate_.add_problems(list, now);
-  starter_.add_problems(list);
+  starter_.add_problems(list, now);
   failures_.add_problems(list);
   resumer_.add_problems(list);
   migrator_.add_problems(list, now);

@@ -48,9 +48,9 @@ Transport wanted_transport(const MigrationSpec& spec, const MigrationPolicy& pol
   // Its first pass alone can crash it, and nobody reads a warning during an evacuation.
   if (!post_copy && wanted.streams == 1 && facts.encrypted_bytes() >= kTlsRekeyBytes)
     return {.streams = 2,
-            .unmet = {std::string("two uncompressed streams are used in spite of `streams` and "
-                                  "`compression`: ") +
-                      kTlsRekeyFault}};
+            .unmet = {{std::string("two uncompressed streams are used in spite of `streams` and "
+                                   "`compression`: ") +
+                       kTlsRekeyFault}}};
   return wanted;
 }
 
@@ -58,8 +58,8 @@ Transport choose_transport(const MigrationSpec& spec, const MigrationPolicy& pol
                            const TransportFacts& facts, const HypervisorVersions& versions) {
   Transport chosen = wanted_transport(spec, policy, facts);
   const auto report = [&](const std::string& setting, const std::string& lack) {
-    chosen.unmet.push_back("`" + setting + "` of [migration] is not used: " + lack +
-                           "; upgrade, or set it to \"auto\"");
+    chosen.unmet.push_back(with_remedy("`" + setting + "` of [migration] is not used: " + lack,
+                                       "upgrade, or set it to \"auto\""));
   };
   if (chosen.compression != MigrationCompression::none) {
     const bool zstd = chosen.compression == MigrationCompression::zstd;
@@ -96,8 +96,8 @@ bool risks_tls_rekey(const MigrationSpec& spec, const MigrationPolicy& policy,
          !has_capability(versions, Capability::survives_tls_rekey);
 }
 
-std::vector<std::string> unmet_transport(const MigrationPolicy& policy,
-                                         const HypervisorVersions& versions) {
+std::vector<Error> unmet_transport(const MigrationPolicy& policy,
+                                   const HypervisorVersions& versions) {
   return choose_transport({}, policy, {}, versions).unmet;
 }
 

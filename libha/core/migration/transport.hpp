@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "libha/core/base/result.hpp"
 #include "libha/core/migration/versions.hpp"
 #include "libha/core/model/migration.hpp"
 
@@ -14,7 +15,7 @@ struct Transport {
   unsigned streams{1};
   MigrationCompression compression{MigrationCompression::none};  // never `automatic`
   // What wardom.toml asks for and the job goes without, each with the reason and the remedy.
-  std::vector<std::string> unmet{};
+  std::vector<Error> unmet{};
 
   bool plain() const { return streams == 1 && compression == MigrationCompression::none; }
 };
@@ -37,7 +38,7 @@ Transport choose_transport(const MigrationSpec& spec, const MigrationPolicy& pol
 bool risks_tls_rekey(const MigrationSpec& spec, const MigrationPolicy& policy,
                      const TransportFacts& facts, const HypervisorVersions& versions);
 // What `streams` and `compression` ask for and these versions cannot do in a pre-copy job.
-std::vector<std::string> unmet_transport(const MigrationPolicy& policy,
-                                         const HypervisorVersions& versions);
+std::vector<Error> unmet_transport(const MigrationPolicy& policy,
+                                   const HypervisorVersions& versions);
 
 }  // namespace wardom::core

@@ -66,7 +66,7 @@ void remark_on_versions(const core::MigrationPolicy& policy, const core::Hypervi
   const auto common = core::older_of(source, target);
   for (const auto& unmet :
        core::choose_transport(plan.spec, policy, transport_facts(plan), common).unmet)
-    plan.findings.remarks.push_back({"transport", unmet});
+    plan.findings.remarks.push_back({"transport", unmet.message});
   for (const auto& [host, versions] :
        {std::pair(plan.from, source), std::pair(plan.targets.front().name, target)})
     if (auto untested = core::untested_versions(versions); !untested.empty())

@@ -138,7 +138,7 @@ TEST_CASE_METHOD(IncomingRig, "cancelled_arrival_is_a_problem_until_libvirt_ends
   const auto is_named = [&] {
     starter.tick(turn);
     std::vector<Problem> problems;
-    starter.add_problems(problems);
+    starter.add_problems(problems, now());
     return std::ranges::count(problems, "migration-stuck/arrival"_problem, &Problem::id) == 1;
   };
   starter.cancel(kWeb, "its source is dead", turn);

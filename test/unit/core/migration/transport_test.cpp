@@ -42,7 +42,7 @@ TEST_CASE("zstd_needs_both_hosts_to_have_it", "[transport]") {
   CHECK(choose_transport({}, policy, {}, mixed).plain());
   const auto unmet = unmet_transport(policy, mixed);
   REQUIRE(unmet.size() == 1);
-  CHECK_THAT(unmet[0], Catch::Contains("libvirt 9.4") && Catch::Contains("one has 9.0"));
+  CHECK_THAT(unmet[0].message, Catch::Contains("libvirt 9.4") && Catch::Contains("one has 9.0"));
 }
 
 TEST_CASE("post_copy_has_one_stream_before_qemu_10_1", "[transport]") {
@@ -51,7 +51,7 @@ TEST_CASE("post_copy_has_one_stream_before_qemu_10_1", "[transport]") {
   const auto chosen = choose_transport(spec, policy, {}, kBookworm);
   CHECK(chosen.plain());
   REQUIRE(chosen.unmet.size() == 1);
-  CHECK_THAT(chosen.unmet[0], Catch::Contains("post-copy") && Catch::Contains("QEMU 10.1"));
+  CHECK_THAT(chosen.unmet[0].message, Catch::Contains("post-copy") && Catch::Contains("QEMU 10.1"));
   CHECK(choose_transport(spec, policy, {}, kRecent).streams == 4);
   CHECK(choose_transport({}, policy, {}, kBookworm).streams == 4);
 }
