@@ -1,7 +1,7 @@
 find_package(CLI11 REQUIRED)
 
 add_executable(wardomd main.cpp adapters.cpp balance_worker.cpp cluster_files.cpp daemon.cpp
-               guests_feature.cpp handlers.cpp journal.cpp lifecycle.cpp migration_feature.cpp
+               guests_feature.cpp journal.cpp lifecycle.cpp migration_feature.cpp
                settings.cpp status_feature.cpp timeline_feature.cpp)
 set(root ${CMAKE_BINARY_DIR}/layers/wardomd)
 file(MAKE_DIRECTORY ${root}/agents)

@@ -12,6 +12,7 @@
 #include "libha/adapters/libvirt/hypervisor.hpp"
 #include "libha/base/proc/clock.hpp"
 #include "libha/control/relay/relay.hpp"
+#include "libha/features/core_requests.hpp"
 #include "libha/features/request_parts.hpp"
 #include "libha/runtime/inbox.hpp"
 #include "libha/runtime/loop.hpp"
@@ -29,6 +30,7 @@ struct Context {
   boost::asio::io_context& io;
   runtime::Inbox& inbox;
   Journal& journal;
+  CoreRequests& to_core;
   SightSource sight;
   StatusSource status;
   std::function<void()> turn;  // of the loop, at once

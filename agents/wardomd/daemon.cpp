@@ -10,18 +10,22 @@
 #include <filesystem>
 
 #include "agents/wardomd/adapters.hpp"
+#include "agents/wardomd/audit_feature.hpp"
+#include "agents/wardomd/balance_feature.hpp"
 #include "agents/wardomd/cluster_files.hpp"
-#include "agents/wardomd/handlers.hpp"
+#include "agents/wardomd/guests_feature.hpp"
+#include "agents/wardomd/health_feature.hpp"
+#include "agents/wardomd/hosts_feature.hpp"
 #include "agents/wardomd/lifecycle.hpp"
 #include "agents/wardomd/migration_feature.hpp"
+#include "agents/wardomd/pacemaker_feature.hpp"
+#include "agents/wardomd/reports_feature.hpp"
 #include "agents/wardomd/settings.hpp"
 #include "agents/wardomd/status_feature.hpp"
 #include "agents/wardomd/timeline_feature.hpp"
 #include "libha/adapters/host/probes/load.hpp"
 #include "libha/features/access/roles.hpp"
-#include "libha/features/health/health_intake.hpp"
-#include "libha/features/pacemaker/pacemaker_desk.hpp"
-#include "libha/features/timeline/history/observation.hpp"
+#include "libha/features/loop_link.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -53,8 +57,7 @@ class Daemon::Impl {
  private:
   void turn();
   void every_second();
-  void open_reports();
-  control::Handler serve(Socket socket);
+  control::Handler serve(Socket socket) const { return serving(handlers_, socket); }
   void make_loop(const ClusterKey& key);
   void open_alerts();
   Sight sight();
@@ -64,12 +67,15 @@ class Daemon::Impl {
   asio::io_context io_{1};
   runtime::Inbox inbox_{[this] { asio::post(io_, [this] { turn(); }); }};
   Journal journal_;
+  CoreRequests to_core_{[this] { return sight(); },
+                        [this](core::Input input) { inbox_.put(std::move(input)); }};
   Context context_{options_,
                    options_.config,
                    *options_.config.find_host(options_.host),
                    io_,
                    inbox_,
                    journal_,
+                   to_core_,
                    [this] { return sight(); },
                    [this] { return status_context(); },
                    [this] { turn(); }};
@@ -78,31 +84,33 @@ class Daemon::Impl {
   Lifecycle lifecycle_{context_};
   ClusterFiles files_{context_};
   LoadSampler sampler_;
-  PacemakerDesk pacemaker_{
-      options_.config, context_.self.id, [] { return read_clocks().wall; }, context_.teller(),
-      [this](const Alert& alert) {
-        journal_.write(core::Severity::notice, "pacemaker: " +
-                           options_.config.find_host(alert.host)->name + ": " + alert.text);
-      }};
-  std::unique_ptr<ReportDesk> reports_;  // there before any adapter
+  ReportsFeature reports_{context_};
+  AuditFeature audit_{context_};
   TimelineFeature timeline_{context_};
-  StatusFeature status_{context_};
-  HealthIntake health_{options_.config, {context_.arrives<core::Input>(), context_.teller()}};
-  GuestsFeature guests_{context_};
+  HostsFeature hosts_{context_};
+  HealthFeature health_{context_};
+  GuestsFeature guests_{context_, [this] { return adapters_.has_started_a_guest(); }};
+  PacemakerFeature pacemaker_{context_, guests_.needs().inspections()};
   MigrationFeature migration_{context_, guests_.needs().site()};
+  BalanceFeature balance_{context_, migration_};
+  StatusFeature status_{context_, migration_};
+  // The guests' problems are the last, since there may be too many for a host's report.
+  const std::vector<Feature*> features_{&reports_,   &audit_,     &timeline_, &hosts_,  &health_,
+                                        &pacemaker_, &migration_, &balance_,  &status_, &guests_};
   Adapters adapters_{context_};
   std::unique_ptr<runtime::Loop> loop_;
-  std::unique_ptr<Handlers> handlers_;
-  CommandWatch watch_;
+  std::optional<LoopLink> link_;
+  std::optional<Relay> relay_;
+  CommandHandlers handlers_{context_.sight, context_.status};
   std::unique_ptr<control::ControlServer> control_;
   std::unique_ptr<control::ControlServer> alerts_;
 };
 
 Sight Daemon::Impl::sight() {
   Sight sight{options_.config, context_.self, *loop_, adapters_.geometry()};
-  sight.pacemaker = &pacemaker_;
+  sight.pacemaker = &pacemaker_.desk();
   sight.nodes = &adapters_.nodes();
-  sight.health = &health_;
+  sight.health = &health_.intake();
   sight.tls = &migration_.tls().state();
   sight.overview = &status_.overview();
   sight.reports = &sight.overview->reports();
@@ -110,66 +118,22 @@ Sight Daemon::Impl::sight() {
 }
 
 StatusContext Daemon::Impl::status_context() {
-  const auto self = context_.self.id;
   StatusContext status{sight()};
-  status_.add_to(status);
-  for (const auto& sink : reports_->reporter().views())
-    status.reports_waiting[sink.sink] = sink.waiting;
   adapters_.add_problems(status.problems);
-  migration_.add_problems(status.problems);
-  timeline_.add_problems(status.problems);
-  reports_->add_problems(status.problems);
-  if (handlers_) {
-    if (handlers_->balance) handlers_->balance->add_notes(status.problems);
-    handlers_->second_copies.add_problems(loop_->member(), status.problems);
-    handlers_->audit.add_problems(self, status.problems);
-    if (adapters_.has_started_a_guest() && !handlers_->requests.hook_has_asked())
-      status.problems.push_back({"hook-not-called"_problem, core::about(self)});
-  }
-  guests_.add_problems(status.problems);  // the last: there may be too many for a host's report
+  for (auto* feature : features_) feature->add_to(status);
   return status;
 }
 
 void Daemon::Impl::make_loop(const ClusterKey& key) {
   runtime::LoopEvents events;
-  events.note = [this](const core::Note& note, WallTime at) {
-    const Names names(options_.config, loop_->member());
-    journal_.write(note, names);
-    reports_->on_note(note, at, names);
-    if (handlers_) handlers_->audit.on_note(note);
-    history::record_lasting(*loop_, note, at);
-    guests_.on_note(note, at);
+  events.note = [this](const core::Note& note, WallTime /*at*/) {
+    journal_.write(note, Names(options_.config, loop_->member()));
   };
-  events.step = [this](const wire::StepMessage& step) {
-    timeline_.archive().add(step);
-    pacemaker_.on_step(step);
-    status_.on_step(step);
-  };
-  events.amend = [this](core::Note& note) { timeline_.recorder().amend(note); };
-  events.reply = [this](const core::Reply& reply) {
-    handlers_->requests.on_reply(reply);
-    migration_.migrations().desk.on_reply(reply);
-  };
-  events.migration = [this](const auto& event) { migration_.on_event(event); };
-  events.migration_progress = [this](const auto& progress) { migration_.on_progress(progress); };
-  events.described = [this](const auto& done) { handlers_->requests.on_described(done); };
-  events.protected_ = [this](const auto& guests) { guests_.write_protected(guests); };
+  events.reply = [this](const core::Reply& reply) { to_core_.on_reply(reply); };
   events.device_asked = [this](const wire::DeviceAsk& ask) { files_.on_device_ask(ask); };
-  events.device_round = [this](const auto& ended) { handlers_->requests.on_device_round(ended); };
-  events.report_asked = [this](const wire::ReportAsk& ask) { reports_->reporter().on_ask(ask); };
-  events.report_answered = [this](const wire::ReportAnswer& answer) {
-    reports_->reporter().on_answer(answer);
-  };
-  events.beat = [this](const Beat& beat, Instant at) {
-    status_.overview().on_beat(beat, at);
-    health_.on_beat(beat, at);
-  };
-  events.host_report = [this](const wire::HostReport& report) {
-    status_.overview().on_report(report);
-    migration_.tls().on_report(report);
-  };
-  events.relay_request = [this](const auto& request) { handlers_->relay.on_request(request); };
-  events.relay_reply = [this](const auto& reply) { handlers_->relay.on_reply(reply); };
+  events.relay_request = [this](const auto& request) { relay_->on_request(request); };
+  events.relay_reply = [this](const auto& reply) { relay_->on_reply(reply); };
+  for (auto* feature : features_) feature->subscribe(events);
   loop_ = std::make_unique<runtime::Loop>(
       runtime::LoopOptions{settings_of(options_.config, context_.self), key, files_.next_key(),
                            files_.key_store(), status_.overview().run()},
@@ -178,19 +142,8 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
   for (const auto& step : timeline_.archive().load()) {
     loop_->remember(step);
     // This host may have booted since.
-    if (step.teller != context_.self.id) pacemaker_.on_step(step);
+    if (step.teller != context_.self.id) pacemaker_.desk().on_step(step);
   }
-}
-
-control::Handler Daemon::Impl::serve(Socket socket) {
-  return [this, socket](const boost::json::object& request, const control::Answer& answer) {
-    auto& h = *handlers_;
-    dispatch({context_.sight, context_.status, h.requests, pacemaker_, *reports_, &h.router,
-              &migration_.migrations(), &migration_.tls(), &guests_.needs().disk_copies(), &health_,
-              &h.relay, &h.history, h.balance.get(), &h.audit, &h.applier, &h.live, &watch_,
-              &h.volume_service, &h.what_if, &h.definitions},
-             socket, request, answer);
-  };
 }
 
 Result<void> Daemon::Impl::start() {
@@ -198,42 +151,23 @@ Result<void> Daemon::Impl::start() {
   if (!key) return key.error();
   // The first: two daemons would bring the same reports.
   auto control = control::ControlServer::create(
-      io_, {.path = options_.control_socket, .access = user_access(options_.config.access, watch_)},
+      io_,
+      {.path = options_.control_socket,
+       .access = user_access(options_.config.access, audit_.watch())},
       serve(Socket::control));
   if (!control) return control.error();
   control_ = std::move(control).value();
-  open_reports();
-  if (auto opened = adapters_.open(guests_.needs(), migration_.tls(), *reports_); !opened)
+  if (auto opened = adapters_.open(guests_.needs(), migration_.tls(), reports_.load()); !opened)
     return opened.error();
   context_.hypervisor = &adapters_.hypervisor();
-  pacemaker_.match_nodes_by(adapters_.nodes());
+  pacemaker_.desk().match_nodes_by(adapters_.nodes());
   make_loop(key.value());
-  handlers_ =
-      std::make_unique<Handlers>(context_, guests_, [this](Socket one) { return serve(one); });
-  context_.relay = &handlers_->relay;
-  watch_ = handlers_->audit.watch();
-  timeline_.open();
-  migration_.open(handlers_->requests.to_core);
-  auto& migrations = migration_.migrations();
-  handlers_->balance =
-      std::make_unique<BalanceDesk>(io_, migrations.sight, migrations.finder, migrations.tracker);
+  context_.relay = &relay_.emplace(link_.emplace(options_.config, *loop_), serve(Socket::relay));
+  relay_->tick();
+  handlers_.add(*relay_);
+  for (auto* feature : features_) feature->open(handlers_);
   open_alerts();
-  status_.serve_metrics(migrations.tracker);
   return success();
-}
-
-void Daemon::Impl::open_reports() {
-  report::Hands hands;
-  hands.self = context_.self.id;
-  hands.say = [this](const wire::RingMessage& message) {
-    asio::post(io_, [this, message] { loop_->say(message); });
-  };
-  hands.log = [this](core::Severity severity, const std::string& text) {
-    journal_.write(severity, text);
-  };
-  hands.wall = [] { return read_clocks().wall; };
-  reports_ = std::make_unique<ReportDesk>(options_.config, context_.self, options_.reports,
-                                          std::move(hands));
 }
 
 // For Pacemaker's alert agent, which is not root. A daemon without it does all that it is there
@@ -262,19 +196,10 @@ void Daemon::Impl::open_alerts() {
 
 void Daemon::Impl::turn() {
   const auto arrivals = inbox_.take_all();
-  auto& overview = status_.overview();
-  overview.before_turn(arrivals, read_clocks().at);
-  health_.before_turn(arrivals);
-  timeline_.recorder().before_turn(arrivals);
-  migration_.migrations().verifier.before_turn(arrivals, read_clocks());
+  for (auto* feature : features_) feature->before_turn(arrivals);
   loop_->turn(arrivals);
-  migration_.tls().after_turn(loop_->member(), overview.reports(), read_clocks().at);
-  if (overview.due()) overview.publish(status_context());
-  guests_.needs().after_turn(loop_->member());
-  handlers_->relay.tick();
-  migration_.migrations().tick();
-  handlers_->router.tick();
-  handlers_->requests.hook.tick();
+  relay_->tick();
+  for (auto* feature : features_) feature->after_turn();
   if (lifecycle_.after_turn()) return;
   const auto wait = loop_->deadline() - read_clocks().at;
   timer_.expires_after(std::max(wait, Duration::zero()));
@@ -286,15 +211,7 @@ void Daemon::Impl::turn() {
 void Daemon::Impl::every_second() {
   journal_.flush();
   inbox_.put(core::Input{sampler_.sample()});
-  guests_.every_second(adapters_.geometry());
-  migration_.every_second();
-  timeline_.every_second();
-  status_.every_second();
-  health_.every_second(read_clocks().at);
-  handlers_->balance->every_second();
-  handlers_->definitions.every_second(loop_->member(), read_clocks().at);
-  handlers_->second_copies.every_second();
-  handlers_->audit.every_second();
+  for (auto* feature : features_) feature->every_second();
   lifecycle_.every_second();
   load_timer_.expires_after(kLoadInterval);
   load_timer_.async_wait([this](error_code cancelled) {
@@ -311,9 +228,8 @@ void Daemon::Impl::run() {
   turn();
   io_.run();
   adapters_.close_power();
-  reports_->reporter().flush(kReportPatience);
   control_->stop_serving_users();
-  handlers_->audit.flush(kReportPatience);
+  for (auto* feature : features_) feature->flush(kReportPatience);
   journal_.write(core::Severity::notice, "wardomd stops; guests and heartbeat go on");
 }
 

@@ -7,6 +7,8 @@
 #include "libha/base/proc/abort_start.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/base/local_formats.hpp"
+#include "libha/features/domains/site/keeper_source.hpp"
+#include "libha/features/guests/copy_search.hpp"
 #include "libha/features/guests/disks/disk_list.hpp"
 #include "libha/features/guests/needs/ceph_facts.hpp"
 #include "libha/features/guests/needs/host_check.hpp"
@@ -16,8 +18,9 @@
 
 namespace wardom::daemon {
 
-GuestsFeature::GuestsFeature(const Context& context)
-    : context_(context),
+GuestsFeature::GuestsFeature(const Context& context, std::function<bool()> started_any)
+    : Feature(context),
+      started_any_(std::move(started_any)),
       needs_(context.io, context.config, context.self.id, context.options.libvirt_uri,
              context.state_dir(), {context.arrives<core::Input>(), context.teller()}),
       disk_guard_(context.options.protected_list + guestdisks::kDiskListSuffix,
@@ -38,6 +41,38 @@ GuestsFeature::GuestsFeature(const Context& context)
     context_.relay->ask(host, images_confirm_request(guest), kRelayAcceptTimeout,
                         [done](const boost::json::value& reply) { done(images_confirmed(reply)); });
   });
+}
+
+void GuestsFeature::subscribe(runtime::LoopEvents& events) {
+  listen(events.note, [this](const core::Note& note, WallTime at) { on_note(note, at); });
+  listen(events.described, [this](const auto& done) { protection_->on_described(done); });
+  listen(events.protected_, [this](const auto& guests) { write_protected(guests); });
+}
+
+void GuestsFeature::open(CommandHandlers& handlers) {
+  auto& to_core = context_.to_core;
+  auto& relay = *context_.relay;
+  protection_.emplace(to_core, *context_.hypervisor, needs_.inspections(), conflict_check());
+  router_.emplace(context_.sight, relay);
+  second_copies_.emplace(context_.sight, relay);
+  definitions_.emplace(to_core, relay, context_.state_dir() / "unrecorded");
+  handlers.add(requests_, hook_, *protection_, *router_, *definitions_, needs_.disk_copies());
+  hook_.update_disks_by([this] { return update_disk_list(); });
+  to_core.search_copies_by([this](const Newcomer& guest, CopiesChecked then) {
+    search_copies(context_.sight(), *context_.relay, guest, std::move(then));
+  });
+  if (context_.config.domains.size() <= 1) return;
+  owners_.emplace(context_.io, context_.config, context_.self.domain,
+                  site::through_keeper(context_.options.keeper_socket),
+                  [] { return read_clocks().at; });
+  to_core.search_owners_by(
+      [this](GuestId guest, OwnerFound then) { owners_->find(guest, std::move(then)); });
+}
+
+void GuestsFeature::after_turn() {
+  needs_.after_turn(context_.member());
+  router_->tick();
+  hook_.tick();
 }
 
 ConflictCheck GuestsFeature::conflict_check() {
@@ -88,7 +123,7 @@ std::vector<std::string> GuestsFeature::find_missing() const {
   return needs::fit_missing(std::move(missing));
 }
 
-void GuestsFeature::every_second(const Geometry& geometry) {
+void GuestsFeature::every_second() {
   const auto& member = context_.member();
   if (!store_timer_) poll_stores();
   up_watch_.look(member, read_clocks().at);
@@ -96,7 +131,7 @@ void GuestsFeature::every_second(const Geometry& geometry) {
   disk_guard_.look(member);
   disk_guard_.learn(needs_.site().ceph->clusters());
   needs_.set_store_offers(stall_watch_.offers(read_clocks().at));
-  needs_.every_second(member, geometry, read_clocks().at);
+  needs_.every_second(member, context_.sight().geometry, read_clocks().at);
   if (auto missing = find_missing(); missing != reported_missing_) {
     reported_missing_ = missing;
     context_.inbox.put(core::Input{core::HostMisses{std::move(missing)}});
@@ -104,9 +139,15 @@ void GuestsFeature::every_second(const Geometry& geometry) {
   restore_marks(*context_.hypervisor, member, context_.self.id);
   if (member.ready() && protected_list_.needs_rewrite(member.reads_all()))
     write_protected(member.protected_guests());
+  definitions_->every_second(member, read_clocks().at);
+  second_copies_->every_second();
 }
 
-void GuestsFeature::add_problems(std::vector<core::Problem>& problems) {
+void GuestsFeature::add_to(StatusContext& status) {
+  auto& problems = status.problems;
+  second_copies_->add_problems(context_.member(), problems);
+  if (started_any_() && !hook_.asked())
+    problems.push_back({"hook-not-called"_problem, core::about(context_.self.id)});
   needs_.add_problems(context_.self.id, problems);
   stall_watch_.add_problems(context_.self.id, problems);
   hang_watch_.add_problems(context_.member(), problems);

@@ -7,35 +7,45 @@
 #include <string>
 #include <vector>
 
-#include "agents/wardomd/context.hpp"
+#include "agents/wardomd/feature.hpp"
 #include "libha/adapters/host/files/protected_list.hpp"
+#include "libha/features/domains/owner_search.hpp"
+#include "libha/features/guests/definition_exchange.hpp"
+#include "libha/features/guests/guest_requests.hpp"
+#include "libha/features/guests/guest_router.hpp"
+#include "libha/features/guests/hook_requests.hpp"
 #include "libha/features/guests/probes/disk_guard.hpp"
 #include "libha/features/guests/probes/guest_needs.hpp"
 #include "libha/features/guests/probes/hang_watch.hpp"
 #include "libha/features/guests/probes/stall_watch.hpp"
 #include "libha/features/guests/probes/up_watch.hpp"
 #include "libha/features/guests/protection_requests.hpp"
+#include "libha/features/guests/second_copy_watch.hpp"
 
 namespace wardom::daemon {
 
-class GuestsFeature {
+class GuestsFeature final : public Feature {
  public:
-  explicit GuestsFeature(const Context& context);
+  // `started_any`: whether this run of wardomd has had libvirt start a guest.
+  GuestsFeature(const Context& context, std::function<bool()> started_any);
 
   GuestNeeds& needs() { return needs_; }
-  ConflictCheck conflict_check();
 
+  void subscribe(runtime::LoopEvents& events) override;
+  void open(CommandHandlers& handlers) override;
+  void after_turn() override;
+  void every_second() override;
+  void add_to(StatusContext& status) override;
+
+ private:
+  ConflictCheck conflict_check();
   void write_protected(const std::vector<GuestId>& guests);
   Result<void> update_disk_list();
   void on_note(const core::Note& note, WallTime at);
-  void every_second(const Geometry& geometry);
-  void add_problems(std::vector<core::Problem>& problems);
-
- private:
   void poll_stores();
   std::vector<std::string> find_missing() const;
 
-  const Context& context_;
+  std::function<bool()> started_any_;
   GuestNeeds needs_;
   DiskGuard disk_guard_;
   std::optional<std::vector<std::string>> reported_missing_;
@@ -44,6 +54,14 @@ class GuestsFeature {
   StallWatch stall_watch_;
   std::optional<boost::asio::steady_timer> store_timer_;  // from the first every_second() on
   ProtectedList protected_list_;
+  GuestRequests requests_{context_.to_core};
+  HookRequests hook_{context_.to_core};
+  // From open() on.
+  std::optional<ProtectionRequests> protection_;
+  std::optional<GuestRouter> router_;
+  std::optional<SecondCopyWatch> second_copies_;
+  std::optional<DefinitionExchange> definitions_;
+  std::optional<OwnerSearch> owners_;
 };
 
 }  // namespace wardom::daemon

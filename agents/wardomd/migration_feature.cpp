@@ -7,7 +7,7 @@
 namespace wardom::daemon {
 
 MigrationFeature::MigrationFeature(const Context& context, const needs::Site& site)
-    : context_(context),
+    : Feature(context),
       check_(context.io, context.sight, site, context.history_dir() / "link-paces",
              [this](HostId host, const auto& request, const auto& answer) {
                context_.relay->ask(host, request, kRelayAcceptTimeout, answer);
@@ -24,7 +24,7 @@ MigrationTls::Hands MigrationFeature::tls_hands() {
           [this]() -> Relay& { return *context_.relay; }};
 }
 
-void MigrationFeature::open(CoreRequests& core) {
+void MigrationFeature::open(CommandHandlers& handlers) {
   Migrations::Hands hands;
   hands.tell = context_.teller();
   hands.probe = [this](GuestId guest, const UpWhen& when, const std::function<void(bool)>& then) {
@@ -34,18 +34,32 @@ void MigrationFeature::open(CoreRequests& core) {
   hands.plan = [this](const MigrationAsk& ask, MigrationCheck::Done done) {
     check_.plan(ask, std::move(done));
   };
-  migrations_ = std::make_unique<Migrations>(core, *context_.relay, std::move(hands),
+  migrations_ = std::make_unique<Migrations>(context_.to_core, *context_.relay, std::move(hands),
                                              context_.history_dir() / "migrations.jsonl");
+  handlers.add(migrations_->desk, migrations_->finder, migrations_->tracker, migrations_->verifier,
+               tls_);
 }
 
-void MigrationFeature::on_event(const core::MigrationEvent& event) {
-  check_.on_event(event);
-  migrations_->tracker.on_event(event);
+void MigrationFeature::subscribe(runtime::LoopEvents& events) {
+  listen(events.reply, [this](const auto& reply) { migrations_->desk.on_reply(reply); });
+  listen(events.host_report, [this](const auto& report) { tls_.on_report(report); });
+  listen(events.migration, [this](const auto& event) {
+    check_.on_event(event);
+    migrations_->tracker.on_event(event);
+  });
+  listen(events.migration_progress, [this](const auto& progress) {
+    check_.on_progress(progress);
+    migrations_->tracker.on_progress(progress);
+  });
 }
 
-void MigrationFeature::on_progress(const core::MigrationProgress& progress) {
-  check_.on_progress(progress);
-  migrations_->tracker.on_progress(progress);
+void MigrationFeature::before_turn(const std::vector<runtime::Arrival>& arrivals) {
+  migrations_->verifier.before_turn(arrivals, read_clocks());
+}
+
+void MigrationFeature::after_turn() {
+  tls_.after_turn(context_.member(), *context_.sight().reports, read_clocks().at);
+  migrations_->tick();
 }
 
 void MigrationFeature::every_second() {
@@ -58,12 +72,12 @@ void MigrationFeature::every_second() {
   });
 }
 
-void MigrationFeature::add_problems(std::vector<core::Problem>& problems) const {
-  for (const auto& note : audit_.notes()) problems.push_back(note);
-  if (migrations_ && !migrations_->tracker.trouble().empty())
-    problems.push_back({"host-disk-full/migrations"_problem,
-                        core::about(context_.self.id),
-                        {{"error", migrations_->tracker.trouble()}}});
+void MigrationFeature::add_to(StatusContext& status) {
+  for (const auto& note : audit_.notes()) status.problems.push_back(note);
+  if (!migrations_->tracker.trouble().empty())
+    status.problems.push_back({"host-disk-full/migrations"_problem,
+                               core::about(context_.self.id),
+                               {{"error", migrations_->tracker.trouble()}}});
 }
 
 }  // namespace wardom::daemon

@@ -6,7 +6,7 @@
 #include <memory>
 #include <vector>
 
-#include "agents/wardomd/context.hpp"
+#include "agents/wardomd/feature.hpp"
 #include "libha/features/guests/needs/site.hpp"
 #include "libha/features/migration/migration_audit.hpp"
 #include "libha/features/migration/migration_check.hpp"
@@ -16,23 +16,23 @@
 
 namespace wardom::daemon {
 
-class MigrationFeature {
+class MigrationFeature final : public Feature {
  public:
   MigrationFeature(const Context& context, const needs::Site& site);
-  void open(CoreRequests& core);
 
   MigrationTls& tls() { return tls_; }
   Migrations& migrations() { return *migrations_; }
 
-  void on_event(const core::MigrationEvent& event);
-  void on_progress(const core::MigrationProgress& progress);
-  void every_second();
-  void add_problems(std::vector<core::Problem>& problems) const;
+  void subscribe(runtime::LoopEvents& events) override;
+  void open(CommandHandlers& handlers) override;
+  void before_turn(const std::vector<runtime::Arrival>& arrivals) override;
+  void after_turn() override;
+  void every_second() override;
+  void add_to(StatusContext& status) override;
 
  private:
   MigrationTls::Hands tls_hands();
 
-  const Context& context_;
   MigrationConditionsWatch conditions_{context_.self.mgmt, context_.self.storage};
   MigrationTls tls_{context_.config, context_.self, context_.state_dir(), tls_hands()};
   MigrationCheck check_;

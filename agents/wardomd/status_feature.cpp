@@ -4,13 +4,15 @@
 
 #include "agents/wardomd/settings.hpp"
 #include "libha/features/balance/balance_views.hpp"
+#include "libha/features/domains/site/keeper_source.hpp"
 #include "libha/features/health/health_views.hpp"
 #include "libha/features/timeline/history/incident.hpp"
 
 namespace wardom::daemon {
 
-StatusFeature::StatusFeature(const Context& context)
-    : context_(context),
+StatusFeature::StatusFeature(const Context& context, MigrationFeature& migration)
+    : Feature(context),
+      migration_(migration),
       overview_(context.self.id, draw(), context.config.timing,
                 [this](const wire::HostReport& report) { context_.loop->say(report); }) {}
 
@@ -31,9 +33,28 @@ void StatusFeature::serve_metrics(const MigrationTracker& migrations) {
     context_.journal.write(core::Severity::error, "tells no metrics: " + server.error().message);
 }
 
-void StatusFeature::on_step(const wire::StepMessage& step) {
-  if (step.teller == context_.self.id)
-    metrics_.on_step(step, history::counted_from(context_.loop->book(), step), context_.self.id);
+void StatusFeature::subscribe(runtime::LoopEvents& events) {
+  listen(events.beat, [this](const Beat& beat, Instant at) { overview_.on_beat(beat, at); });
+  listen(events.host_report, [this](const auto& report) { overview_.on_report(report); });
+  listen(events.step, [this](const wire::StepMessage& step) {
+    if (step.teller == context_.self.id)
+      metrics_.on_step(step, history::counted_from(context_.loop->book(), step), context_.self.id);
+  });
+}
+
+void StatusFeature::open(CommandHandlers& handlers) {
+  live_.emplace(context_.config, context_.self, context_.status, read_clocks,
+                site::through_keeper(context_.options.keeper_socket));
+  handlers.add(*live_, what_if_);
+  serve_metrics(migration_.migrations().tracker);
+}
+
+void StatusFeature::before_turn(const std::vector<runtime::Arrival>& arrivals) {
+  overview_.before_turn(arrivals, read_clocks().at);
+}
+
+void StatusFeature::after_turn() {
+  if (overview_.due()) overview_.publish(context_.status());
 }
 
 void StatusFeature::every_second() {
@@ -67,7 +88,7 @@ void StatusFeature::check_watchdog() {
                        core::Event::watchdog_missing});
 }
 
-void StatusFeature::add_to(StatusContext& status) const {
+void StatusFeature::add_to(StatusContext& status) {
   status.unplaced = failover_check_.unplaced();
   status.tolerated = failover_check_.tolerated();
 }

@@ -2,9 +2,19 @@
 
 #include <utility>
 
+#include "libha/features/timeline/history/observation.hpp"
+
 namespace wardom::daemon {
 
-void TimelineFeature::open() {
+void TimelineFeature::subscribe(runtime::LoopEvents& events) {
+  listen(events.note, [this](const core::Note& note, WallTime at) {
+    history::record_lasting(*context_.loop, note, at);
+  });
+  listen(events.step, [this](const auto& step) { archive_.add(step); });
+  listen(events.amend, [this](core::Note& note) { recorder_->amend(note); });
+}
+
+void TimelineFeature::open(CommandHandlers& /*handlers*/) {
   auto last_run = last_run_.found();
   if (const auto& watchdog = context_.config.watchdog; watchdog.device && !watchdog.lab)
     last_run.watchdog_reset = history::watchdog_caused_boot(*watchdog.device);
@@ -24,9 +34,9 @@ void TimelineFeature::every_second() {
   if (!logged_trouble_.empty()) context_.journal.write(core::Severity::error, logged_trouble_);
 }
 
-void TimelineFeature::add_problems(std::vector<core::Problem>& problems) const {
+void TimelineFeature::add_to(StatusContext& status) {
   if (logged_trouble_.empty()) return;
-  problems.push_back(
+  status.problems.push_back(
       {"host-disk-full"_problem, core::about(context_.self.id), {{"error", logged_trouble_}}});
 }
 

@@ -5,26 +5,28 @@
 #include <string>
 #include <vector>
 
-#include "agents/wardomd/context.hpp"
+#include "agents/wardomd/feature.hpp"
 #include "libha/features/timeline/history/archive.hpp"
 #include "libha/features/timeline/history/last_run.hpp"
 #include "libha/features/timeline/history/recorder.hpp"
 
 namespace wardom::daemon {
 
-class TimelineFeature {
+class TimelineFeature final : public Feature {
  public:
-  explicit TimelineFeature(const Context& context) : context_(context) {}
-  void open();
+  using Feature::Feature;
 
   Archive& archive() { return archive_; }
-  history::Recorder& recorder() { return *recorder_; }
 
-  void every_second();
-  void add_problems(std::vector<core::Problem>& problems) const;
+  void subscribe(runtime::LoopEvents& events) override;
+  void open(CommandHandlers& handlers) override;
+  void before_turn(const std::vector<runtime::Arrival>& arrivals) override {
+    recorder_->before_turn(arrivals);
+  }
+  void every_second() override;
+  void add_to(StatusContext& status) override;
 
  private:
-  const Context& context_;
   Archive archive_{context_.options.archive};
   history::LastRunFile last_run_{context_.history_dir() / "last-alive", history::this_boot()};
   std::optional<history::Recorder> recorder_;

@@ -1,0 +1,40 @@
+// What Pacemaker's agents ask and report.
+#pragma once
+
+#include <optional>
+
+#include "agents/wardomd/feature.hpp"
+#include "libha/features/pacemaker/pacemaker_desk.hpp"
+#include "libha/features/pacemaker/pacemaker_requests.hpp"
+
+namespace wardom::daemon {
+
+class PacemakerFeature final : public Feature {
+ public:
+  PacemakerFeature(const Context& context, Inspections& inspections)
+      : Feature(context), inspections_(inspections) {}
+
+  PacemakerDesk& desk() { return desk_; }
+
+  void subscribe(runtime::LoopEvents& events) override {
+    listen(events.step, [this](const auto& step) { desk_.on_step(step); });
+    listen(events.described, [this](const auto& done) { requests_->on_described(done); });
+  }
+  void open(CommandHandlers& handlers) override {
+    handlers.add(desk_, requests_.emplace(context_.to_core, *context_.hypervisor, inspections_));
+  }
+
+ private:
+  void log(const Alert& alert) const {
+    context_.journal.write(
+        core::Severity::notice,
+        "pacemaker: " + context_.config.find_host(alert.host)->name + ": " + alert.text);
+  }
+
+  Inspections& inspections_;
+  PacemakerDesk desk_{context_.config, context_.self.id, [] { return read_clocks().wall; },
+                      context_.teller(), [this](const Alert& alert) { log(alert); }};
+  std::optional<PacemakerRequests> requests_;
+};
+
+}  // namespace wardom::daemon
