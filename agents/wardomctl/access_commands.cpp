@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/json.hpp>
 #include <cerrno>
 #include <cstring>
 #include <iostream>
@@ -12,11 +11,10 @@
 
 #include "agents/wardomctl/command.hpp"
 #include "libha/admin/doctor/permissions.hpp"
+#include "libha/api/access.hpp"
 
 namespace wardom::ctl {
 namespace {
-
-namespace json = boost::json;
 
 struct RootCommand {
   std::string_view words;  // its first ones
@@ -42,32 +40,29 @@ constexpr auto kRootCommands = std::to_array<RootCommand>({
     {"volume restore", kWritesDevice, true},
 });
 
-std::string print_whoami(const json::value& caller, const Paint& /*paint*/) {
-  const auto role = field_text(caller, "role");
-  return field_text(caller, "user") + " (uid " + field_text(caller, "uid") + ") has " +
-         (role == "none" ? "no role" : "the role " + role) + " on " + field_text(caller, "host") +
-         ", domain " + field_text(caller, "domain") + "; `wardomctl roles` says who may do what\n";
+std::string print_whoami(const api::Identity& caller, const Paint& /*paint*/) {
+  return printable(caller.user + " (uid " + std::to_string(caller.uid) + ") has " +
+                   (caller.role == "none" ? "no role" : "the role " + caller.role) + " on " +
+                   caller.host + ", domain " + caller.domain) +
+         "; `wardomctl roles` says who may do what\n";
 }
 
-std::string print_roles(const json::value& table, const Paint& paint) {
+std::string print_roles(const api::RoleTable& table, const Paint& paint) {
   TextTable groups({"ROLE", "UNIX GROUPS"});
-  const auto* by_role = table.is_object() ? table.get_object().if_contains("groups") : nullptr;
-  for (const auto* role : {"viewer", "operator", "admin"}) {
-    std::vector<std::string> names;
-    for (const auto& name : field_list(by_role == nullptr ? table : *by_role, role))
-      if (name.is_string()) names.push_back(printable(name.get_string()));
-    groups.add({{role}, {names.empty() ? "-" : joined(names)}});
-  }
+  const auto add = [&](const char* role, const std::vector<std::string>& names) {
+    groups.add({{role}, {names.empty() ? "-" : printable(joined(names))}});
+  };
+  add("viewer", table.groups.viewer);
+  add("operator", table.groups.operator_);
+  add("admin", table.groups.admin);
   TextTable commands({"REQUEST", "LEAST ROLE", "CHANGES"});
   for (const auto* role : {"none", "viewer", "operator", "admin", "root"}) {
-    for (const auto& row : field_list(table, "commands"))
-      if (field_text(row, "role") == role)
-        commands.add({{field_text(row, "name")},
-                      {role},
-                      {field_text(row, "changes") == "true" ? "yes" : "no"}});
-    for (const auto& row : field_list(table, "fields"))
-      if (field_text(row, "role") == role)
-        commands.add({{"any change with " + field_text(row, "name")}, {role}, {"yes"}});
+    for (const auto& row : table.commands)
+      if (row.role == role)
+        commands.add({{printable(row.name)}, {role}, {row.changes ? "yes" : "no"}});
+    for (const auto& row : table.fields)
+      if (row.role == role)
+        commands.add({{"any change with " + printable(row.name)}, {role}, {"yes"}});
   }
   return groups.print(paint) + "\n" + commands.print(paint);
 }
@@ -76,15 +71,16 @@ std::string print_roles(const json::value& table, const Paint& paint) {
 
 void add_access_commands(CLI::App& app, const std::string& socket, int& exit_code) {
   const auto as_json = std::make_shared<bool>(false);
-  const auto add = [&](const char* name, const char* help, const Printer& print) {
-    auto* command = app.add_subcommand(name, help);
-    add_json_flag(*command, *as_json);
-    command->callback([&socket, &exit_code, as_json, name, print] {
-      exit_code = show(socket, *as_json, {{"do", name}}, print);
+  const auto add = [&]<class Command>(Command /*type*/, const char* help, auto print) {
+    auto* command = app.add_subcommand(std::string(Command::kName), help);
+    add_json_flag<typename Command::Reply>(*command, *as_json);
+    command->callback([&socket, &exit_code, as_json, print] {
+      exit_code = show(call<Command>(socket, {}, kAskPatience), *as_json, print);
     });
   };
-  add("whoami", "The role that wardomd gives you", print_whoami);
-  add("roles", "Which Unix groups give which role, and which request needs it", print_roles);
+  add(api::WhoAmI{}, "The role that wardomd gives you", print_whoami);
+  add(api::ListRoles{}, "Which Unix groups give which role, and which request needs it",
+      print_roles);
 }
 
 std::string typed_command(const CLI::App& app) {

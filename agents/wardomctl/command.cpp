@@ -61,27 +61,6 @@ void add_time_option(CLI::App& command, const std::string& name, Duration& targe
       ->type_name("TIME");
 }
 
-std::string field_text(const boost::json::value& of, const char* key, const char* none) {
-  const auto* value = of.is_object() ? of.get_object().if_contains(key) : nullptr;
-  if (value == nullptr || value->is_null()) return none;
-  return value->is_string() ? printable(value->get_string())
-                            : printable(boost::json::serialize(*value));
-}
-
-const boost::json::array& field_list(const boost::json::value& of, const char* key) {
-  static const boost::json::array kNone;
-  const auto* value = of.is_object() ? of.get_object().if_contains(key) : nullptr;
-  return value != nullptr && value->is_array() ? value->get_array() : kNone;
-}
-
-int show(const std::string& socket, bool as_json, const boost::json::object& request,
-         const Printer& print, std::chrono::milliseconds patience,
-         const std::function<void(boost::json::value&)>& amend) {
-  auto answer = ask(socket, request, patience);
-  if (answer.exit_code == kDone && amend != nullptr) amend(answer.result);
-  return show_answer(answer, as_json, print);
-}
-
 int show_answer(const control::Answer& answer, bool as_json, const Printer& print) {
   if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
   if (as_json)

@@ -25,6 +25,7 @@ void add_json_flag(CLI::App& command, bool& as_json, std::vector<ShapeSource> ou
 // `Output`: each type that the command may print then; `wardomctl schema` lists them.
 template <class... Output>
 void add_json_flag(CLI::App& command, bool& as_json) {
+  static_assert(sizeof...(Output) > 0);
   add_json_flag(command, as_json, {&mapping::shape_of<Output>...});
 }
 // Empty for a command without the flag.
@@ -47,11 +48,6 @@ std::optional<Duration> parse_up_to_a_day(const std::string& time);
 void add_time_option(CLI::App& command, const std::string& name, Duration& target,
                      const std::string& help);
 
-// A field of a result of wardomd, fit for a terminal. `none`: where it is missing or null.
-std::string field_text(const boost::json::value& of, const char* key, const char* none = "");
-// Empty where it is missing, or no list.
-const boost::json::array& field_list(const boost::json::value& of, const char* key);
-
 // A result of wardomd as text for people.
 using Printer = std::function<std::string(const boost::json::value&, const Paint&)>;
 
@@ -65,11 +61,5 @@ int show(const control::Called<Reply>& called, bool as_json, const Print& print)
     return print(*called.reply, paint);
   });
 }
-
-// Asks, and shows the answer.
-// amend: adds to the result what wardomd does not know.
-int show(const std::string& socket, bool as_json, const boost::json::object& request,
-         const Printer& print, std::chrono::milliseconds patience = kAskPatience,
-         const std::function<void(boost::json::value&)>& amend = nullptr);
 
 }  // namespace wardom::ctl

@@ -77,13 +77,13 @@ void add_report_commands(CLI::App& app, const std::string& socket, int& exit_cod
   report->require_subcommand(1);
   auto* all =
       report->add_subcommand("list", "List the receivers in wardom.toml, and what waits for them");
-  add_json_flag(*all, options->as_json);
+  add_json_flag<api::ReportSinks>(*all, options->as_json);
   all->callback([options] {
     options->exit_code = show(call<api::ListReports>(options->socket, {}, kAskPatience),
                               options->as_json, print_reports);
   });
   auto* test_ = report->add_subcommand("test", "Send a test notification to every receiver");
-  add_json_flag(*test_, options->as_json);
+  add_json_flag<api::ReportSinks>(*test_, options->as_json);
   test_->add_option("--wait", options->wait_s, "Seconds to wait for delivery")
       ->check(CLI::Range(0, kReportWaitMostSeconds))
       ->capture_default_str();

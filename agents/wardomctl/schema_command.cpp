@@ -1,7 +1,6 @@
 #include "agents/wardomctl/schema_command.hpp"
 
-#include <boost/json.hpp>
-#include <iostream>
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <vector>
@@ -17,23 +16,40 @@ struct SchemaOptions {
   bool as_json{false};  // it always is
 };
 
-int print_schema(const std::vector<std::string>& words) {
-  const auto schema = words.empty() ? boost::outcome_v2::success(api::interface_schema())
-                                    : api::schema_printed_by(joined(words, " "));
-  if (!schema) return fail(kUsage, printable(schema.error().message));
-  std::cout << boost::json::serialize(schema.value()) << "\n";
-  return kDone;
+void collect_outputs(const CLI::App& parent, const std::string& before,
+                     std::vector<api::Output>& outputs) {
+  for (const auto* command : parent.get_subcommands({})) {
+    const auto words = before + command->get_name();
+    if (auto forms = outputs_of(*command); !forms.empty())
+      outputs.push_back({words, std::move(forms)});
+    collect_outputs(*command, words + " ", outputs);
+  }
+}
+
+int print_schema(const CLI::App& app, const std::string& words) {
+  std::vector<api::Output> outputs;
+  collect_outputs(app, "", outputs);
+  const auto wanted = std::ranges::find(outputs, words, &api::Output::words);
+  if (words.empty() || wanted != outputs.end()) {
+    print_json(words.empty() ? api::interface_schema(outputs) : api::output_schema(*wanted));
+    return kDone;
+  }
+  std::vector<std::string> known(outputs.size());
+  std::ranges::transform(outputs, known.begin(), &api::Output::words);
+  return fail(kUsage,
+              "no schema is called \"" + printable(words) + "\"; give one of " + joined(known));
 }
 
 }  // namespace
 
 void add_schema_command(CLI::App& app, int& exit_code) {
   const auto options = std::make_shared<SchemaOptions>();
-  auto* command = app.add_subcommand("schema", "Print the JSON Schema of wardomd's answers");
-  add_json_flag(*command, options->as_json);
+  auto* command = app.add_subcommand("schema", "Print the JSON Schema of what --json prints");
+  add_json_flag<boost::json::object>(*command, options->as_json);
   command->add_option("COMMAND", options->words,
                       "Only of this one's answer, as in `schema host show`; default: of all");
-  command->callback([options, &exit_code] { exit_code = print_schema(options->words); });
+  command->callback(
+      [options, &app, &exit_code] { exit_code = print_schema(app, joined(options->words, " ")); });
 }
 
 }  // namespace wardom::ctl

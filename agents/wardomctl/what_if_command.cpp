@@ -57,7 +57,8 @@ int show_what_if(const std::string& socket, const std::vector<std::string>& host
     std::erase_if(found->running,
                   [&](const auto& guest) { return std::ranges::count(hosts, guest.host) == 0; });
     foreseen.reply->unprotected = found->running;
-    foreseen.result.as_object()["unprotected"] = mapping::write(found->running);
+    foreseen.result.as_object()[mapping::key_of(&api::WhatIf::unprotected)] =
+        mapping::write(found->running);
   }
   return show(foreseen, as_json, print_what_if);
 }

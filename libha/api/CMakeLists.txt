@@ -1,1 +1,1 @@
-wardom_layer(api SOURCES envelope.cpp error_reply.cpp DEPENDS core json)
+wardom_layer(api SOURCES envelope.cpp error_reply.cpp health.cpp DEPENDS core json)

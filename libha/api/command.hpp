@@ -1,4 +1,4 @@
-// What all commands of commands.hpp are made of.
+// What all commands (all_commands.hpp) are made of.
 #pragma once
 
 #include <chrono>
@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 
 #include "libha/api/envelope.hpp"
 #include "libha/api/error_reply.hpp"

@@ -1,8 +1,4 @@
-// The commands of the control socket that have a type for their request and their reply. A client
-// calls one by control/client/call.hpp, and wardomd serves it by a row in features/commands.cpp.
-//
-// Names, keys and words are a released interface. A key that is added to a reply needs `may_lack`,
-// since after an upgrade a wardomd of an earlier release may still answer.
+// The commands that show the domain, and with them those that most clients need.
 #pragma once
 
 #include <string_view>
@@ -44,13 +40,7 @@ struct GetGuestHere : Command<AboutGuest, GuestHere> {
   static constexpr std::string_view kName = "guest-here";
 };
 
-// For the schema. wardomd serves no typed command that is missing here.
-using Commands =
-    std::tuple<GetStatus, GetKeyStatus, ListHosts, ShowHost, GetHostHere, ListGuests, ShowGuest,
-               GetGuestHere, Arm, Disarm, ShutDownDomain, StopGuestsOfHost, HoldInOutage,
-               ConfirmDead, TrustBmc, ClearHealth, FenceHost, SwitchPower, ChangeMaintenance,
-               RotateKey, GiveUpKey, FindGuests, ShowCopy, ListUnprotected, AskWhatIf,
-               StartResource, StopResource, ReportGuard, ReportAlert, ReadDevices, TryDevices,
-               WriteDevices, TestReports, ListReports>;
+using StatusCommands = std::tuple<GetStatus, GetKeyStatus, ListHosts, ShowHost, GetHostHere,
+                                  ListGuests, ShowGuest, GetGuestHere>;
 
 }  // namespace wardom::api

@@ -74,6 +74,13 @@ BOOST_DESCRIBE_STRUCT(DomainHost, (),
                       (name, id, state, because, links, disk, power, health, health_in_force,
                        maintenance, load, guests))
 
+// What to show in place of a state that would mislead.
+enum class GuestCondition : std::uint8_t {
+  unconfirmed,  // it was last seen running, but its host or that host's wardomd is silent
+  down,         // it is stopped, and is to run
+};
+BOOST_DESCRIBE_ENUM(GuestCondition, unconfirmed, down)
+
 struct DomainGuest {
   std::string name{};
   GuestId uuid{};
@@ -82,10 +89,14 @@ struct DomainGuest {
   Manager manager{Manager::wardom};
   std::uint64_t memory_mib{0};
   std::uint32_t vcpus{0};
-  GuestState state{GuestState::unknown};  // stays the last key: wardomd caches the text before it
+  GuestState state{GuestState::unknown};  // wardomd caches the text before this key
+  std::optional<GuestCondition> condition{};
 };
 BOOST_DESCRIBE_STRUCT(DomainGuest, (),
-                      (name, uuid, owner, wanted, manager, memory_mib, vcpus, state))
+                      (name, uuid, owner, wanted, manager, memory_mib, vcpus, state, condition))
+inline void json_keys(mapping::Keys<DomainGuest>& keys) {
+  keys.omit_default(&DomainGuest::condition);
+}
 
 struct DomainMigration {
   std::string guest{};

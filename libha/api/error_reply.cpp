@@ -5,18 +5,20 @@
 #include "libha/base/json/core_values.hpp"
 #include "libha/base/json/lookup.hpp"
 
-namespace wardom {
+namespace wardom::api {
 
-BOOST_DESCRIBE_ENUM(ErrorId, none, unknown_request, bad_request, no_such_host, no_such_guest)
+using json_lookup::value_at;
 
-namespace api {
-
-BOOST_DESCRIBE_STRUCT(ErrorReply, (), (exit, error, id, silent, retry_after_ms, result))
+BOOST_DESCRIBE_STRUCT(ErrorReply, (), (exit, error, id, silent, refused, retry_after_ms, result))
 void json_keys(mapping::Keys<ErrorReply>& keys) {
   keys.omit_default()
       .may_lack(&ErrorReply::exit, &ErrorReply::error)
       .tolerate_wrong_values()
       .derive_before(&ErrorReply::exit, "ok", [](const ErrorReply&) { return false; });
+}
+
+boost::json::value success_reply(boost::json::value result) {
+  return boost::json::object{{"ok", true}, {"result", std::move(result)}};
 }
 
 boost::json::value error_reply(int exit_code, Error error) {
@@ -34,9 +36,20 @@ ErrorReply error_in(const boost::json::value& line) {
 }
 
 const boost::json::value* result_in(const boost::json::value& line) {
-  using json_lookup::value_at;
   return value_at(line, "/ok") == true ? &value_at(line, "/result") : nullptr;
 }
 
-}  // namespace api
-}  // namespace wardom
+boost::json::value with_result_keys(boost::json::value line, const boost::json::object& keys) {
+  if (value_at(line, "/result").is_object())
+    for (const auto& one : keys) line.at("result").get_object()[one.key()] = one.value();
+  return line;
+}
+
+bool is_reply(const boost::json::value& line) { return value_at(line, "/ok").is_bool(); }
+
+bool is_whole_reply(const boost::json::value& line) {
+  if (result_in(line) != nullptr) return line.get_object().contains("result");
+  return is_reply(line) && value_at(line, "/error").is_string();
+}
+
+}  // namespace wardom::api

@@ -75,4 +75,6 @@ struct ListUnprotected : Command<NoArguments, UnprotectedGuests> {
   static constexpr std::string_view kName = "guest-list-unprotected";
 };
 
+using GuestSearchCommands = std::tuple<FindGuests, ShowCopy, ListUnprotected>;
+
 }  // namespace wardom::api

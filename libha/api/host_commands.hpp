@@ -137,4 +137,8 @@ struct GiveUpKey : Command<NoArguments, KeyStatus> {
   static constexpr std::string_view kName = "key-give-up";
 };
 
+using HostCommands =
+    std::tuple<Arm, Disarm, ShutDownDomain, StopGuestsOfHost, HoldInOutage, ConfirmDead, TrustBmc,
+               ClearHealth, FenceHost, SwitchPower, ChangeMaintenance, RotateKey, GiveUpKey>;
+
 }  // namespace wardom::api

@@ -79,4 +79,6 @@ struct ReportAlert : Command<AlertReport, Done> {
   static constexpr std::string_view kName = "pacemaker-alert";
 };
 
+using PacemakerCommands = std::tuple<StartResource, StopResource, ReportGuard, ReportAlert>;
+
 }  // namespace wardom::api

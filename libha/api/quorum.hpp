@@ -71,4 +71,6 @@ struct WriteDevices : Command<DeviceRequest, DeviceRound> {
   static constexpr std::string_view kName = "quorum-write";
 };
 
+using QuorumCommands = std::tuple<ReadDevices, TryDevices, WriteDevices>;
+
 }  // namespace wardom::api

@@ -39,4 +39,6 @@ struct ListReports : Command<AboutReport, ReportSinks> {
   static constexpr std::string_view kName = "report-list";
 };
 
+using ReportCommands = std::tuple<TestReports, ListReports>;
+
 }  // namespace wardom::api

@@ -39,15 +39,26 @@ struct VolumeOutage {
 BOOST_DESCRIBE_STRUCT(VolumeOutage, (), (limit_ms))
 
 // None is known until the state volume has told them.
+// The least time from a host's failure to the restart of its guests, by this domain's settings.
+struct RestartTimes {
+  double power_cut_s{0};  // and then the BMC's answers
+  double hang_s{0};       // and then the power-off
+  double lease_s{0};      // where no BMC answers
+};
+BOOST_DESCRIBE_STRUCT(RestartTimes, (), (power_cut_s, hang_s, lease_s))
+
 struct Profile {
   std::optional<double> t_f_s{};
   std::optional<double> w_s{};
   std::optional<double> d_s{};
   std::optional<double> l_late_s{};
   std::optional<double> after_lease_s{};
+  std::optional<RestartTimes> restart{};
 };
-BOOST_DESCRIBE_STRUCT(Profile, (), (t_f_s, w_s, d_s, l_late_s, after_lease_s))
-inline void json_keys(mapping::Keys<Profile>& keys) { keys.may_lack(&Profile::after_lease_s); }
+BOOST_DESCRIBE_STRUCT(Profile, (), (t_f_s, w_s, d_s, l_late_s, after_lease_s, restart))
+inline void json_keys(mapping::Keys<Profile>& keys) {
+  keys.may_lack(&Profile::after_lease_s).omit_default(&Profile::restart);
+}
 
 struct HostCertificates {
   std::string name{};

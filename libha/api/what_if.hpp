@@ -52,4 +52,6 @@ struct AskWhatIf : Command<WhatIfRequest, WhatIf> {
   static constexpr std::string_view kName = "whatif";
 };
 
+using WhatIfCommands = std::tuple<AskWhatIf>;
+
 }  // namespace wardom::api

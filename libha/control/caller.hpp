@@ -4,6 +4,7 @@
 #include <array>
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -22,10 +23,8 @@ constexpr std::string_view to_text(Role role) {
   return kRoleNames.at(static_cast<std::size_t>(role));
 }
 
-// The field of a request that holds {"uid","user","role"}. The server writes it from the socket's
-// credentials, over whatever the client sent; it travels with a request to other hosts.
-inline constexpr const char* kCallerField = "caller";
-
+// The server writes it into a request's envelope from the socket's credentials, over whatever the
+// client sent; it travels with the request to other hosts.
 struct Caller {
   std::uint32_t uid{0};
   std::string user{"root"};  // the login name, or the number where there is none
@@ -46,7 +45,8 @@ constexpr std::string_view to_text(Refused reason) {
 }
 
 // {"ok":false,"exit":3,"error":…,"refused":…}; exit 2 for a malformed request.
-boost::json::value reply_refused(Refused reason, std::string error);
+boost::json::value reply_refused(Refused reason, std::string error,
+                                 std::optional<std::chrono::milliseconds> retry_after = {});
 // nullopt: the reply is no such refusal.
 std::optional<Refused> refusal_in(const boost::json::value& reply);
 

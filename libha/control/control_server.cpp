@@ -16,6 +16,7 @@
 #include <chrono>
 #include <cstring>
 
+#include "libha/api/error_reply.hpp"
 #include "libha/control/request_line.hpp"
 #include "libha/control/serialized_reply.hpp"
 #include "libha/control/user_server.hpp"
@@ -211,11 +212,11 @@ Result<std::unique_ptr<ControlServer>> ControlServer::create(asio::io_context& i
 }
 
 json::value reply_with(json::value result) {
-  return json::object{{"ok", true}, {"result", std::move(result)}};
+  return api::success_reply(std::move(result));
 }
 
 json::value reply_error(int exit_code, std::string error) {
-  return json::object{{"ok", false}, {"exit", exit_code}, {"error", std::move(error)}};
+  return api::error_reply(exit_code, {std::move(error)});
 }
 
 }  // namespace wardom::control

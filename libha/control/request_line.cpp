@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "libha/api/envelope.hpp"
 #include "libha/control/control_server.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
@@ -20,9 +21,9 @@ constexpr const char* kNoObject = "the request is not a JSON object on one line"
 
 // Empty: it is of this version.
 std::string version_fault(const json::object& request) {
-  const auto* version = request.if_contains("version");
-  if (version == nullptr || *version == json::value(kControlVersion)) return {};
-  return "the request is of version " + json::serialize(*version) + ", and this wardomd speaks " +
+  const auto version = api::envelope_of(request).version;
+  if (version.is_null() || version == json::value(kControlVersion)) return {};
+  return "the request is of version " + json::serialize(version) + ", and this wardomd speaks " +
          std::to_string(kControlVersion) +
          "; who asks and wardomd are of two releases: restart wardomd after an upgrade, guests "
          "run on";
@@ -48,11 +49,10 @@ bool has_oversized_part(const json::value& request) {
   return false;
 }
 
-RequestLine without_claims(json::object request) {
-  request.erase(kCallerField);
-  request.erase("from_host");
-  return {std::move(request), std::nullopt};
-}
+struct TimeAsked {
+  std::int64_t patience_ms{0};
+};
+BOOST_DESCRIBE_STRUCT(TimeAsked, (), (patience_ms))
 
 }  // namespace
 
@@ -62,7 +62,7 @@ RequestLine read_request(std::string_view line) {
   if (failed || !parsed.is_object()) return {{}, reply_error(kUsage, kNoObject)};
   if (auto fault = version_fault(parsed.get_object()); !fault.empty())
     return {{}, reply_error(kUsage, std::move(fault))};
-  return without_claims(std::move(parsed.get_object()));
+  return {api::without_claims(std::move(parsed.get_object())), std::nullopt};
 }
 
 RequestLine read_user_request(std::string_view line) {
@@ -76,7 +76,7 @@ RequestLine read_user_request(std::string_view line) {
   if (failed || !parsed.is_object()) return {{}, reply_refused(Refused::malformed, kNoObject)};
   if (auto fault = version_fault(parsed.get_object()); !fault.empty())
     return {{}, reply_refused(Refused::malformed, std::move(fault))};
-  return without_claims(std::move(parsed.get_object()));
+  return {api::without_claims(std::move(parsed.get_object())), std::nullopt};
 }
 
 json::value oversized_user_request() {
@@ -89,18 +89,18 @@ json::value oversized_user_request() {
 }
 
 void sign_request(json::object& request, const Caller& caller) {
-  request[kCallerField] = to_json(caller);
-  if (caller.role != Role::root) request["by"] = caller.user;
+  request = api::with_envelope(
+      std::move(request),
+      {.by = caller.role == Role::root ? "" : caller.user, .caller = to_json(caller)});
 }
 
 std::chrono::milliseconds time_asked_by(const json::object& request) {
   constexpr std::chrono::milliseconds kMost = std::chrono::seconds(kMostRequestPatienceSeconds);
   constexpr std::chrono::milliseconds kForTheAnswer = std::chrono::seconds(30);
-  const auto* asked = request.if_contains("patience_ms");
-  const auto* ms = asked == nullptr ? nullptr : asked->if_int64();
-  if (ms == nullptr || *ms < 0) return {};
-  return std::min(
-      std::chrono::milliseconds(std::min<std::int64_t>(*ms, kMost.count())) + kForTheAnswer, kMost);
+  const auto asked = mapping::if_read(mapping::read<TimeAsked>(request));
+  if (!asked || asked->patience_ms < 0) return {};
+  return std::min(std::chrono::milliseconds(asked->patience_ms), kMost - kForTheAnswer) +
+         kForTheAnswer;
 }
 
 }  // namespace wardom::control

@@ -1,4 +1,4 @@
-// A reply whose result is serialized already: a large one that many callers share.
+// The keys of a handler's reply that stay inside wardomd.
 #pragma once
 
 #include <boost/json.hpp>
@@ -7,6 +7,9 @@
 
 namespace wardom::control {
 
+// What a user's request has put on the ring.
+inline constexpr const char* kRingBytesField = "ring_bytes";
+// A result that is serialized already: a large one that many callers share.
 inline constexpr const char* kSerializedResult = "serialized_result";
 
 // As reply_with(), for the control socket only. Nothing is redacted in it, so it holds no secret.
@@ -14,6 +17,15 @@ inline boost::json::value reply_with_serialized(std::string_view result) {
   boost::json::object reply{{"ok", true}};
   reply[kSerializedResult] = result;
   return reply;
+}
+
+inline std::size_t take_ring_bytes(boost::json::value& reply) {
+  auto* fields = reply.if_object();
+  const auto* field = fields == nullptr ? nullptr : fields->if_contains(kRingBytesField);
+  if (field == nullptr || !field->is_uint64()) return 0;
+  const auto bytes = field->get_uint64();
+  fields->erase(kRingBytesField);
+  return bytes;
 }
 
 // What the client gets of any reply.

@@ -18,9 +18,6 @@
 
 namespace wardom::control {
 
-// A field of a handler's reply, which the user does not get: what it has put on the ring.
-inline constexpr const char* kRingBytesField = "ring_bytes";
-
 // On what terms a request is served.
 struct RequestTerms {
   std::optional<boost::json::value> refusal;  // the reply; the handler then never sees the request

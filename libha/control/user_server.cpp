@@ -15,7 +15,8 @@
 #include <utility>
 #include <vector>
 
-#include "libha/base/json/fields.hpp"
+#include "libha/api/envelope.hpp"
+#include "libha/api/error_reply.hpp"
 #include "libha/base/proc/thread_priority.hpp"
 #include "libha/control/refusal_tally.hpp"
 #include "libha/control/request_line.hpp"
@@ -59,18 +60,8 @@ nanoseconds thread_time() {
 SteadyTime steady_now() { return std::chrono::steady_clock::now(); }
 
 json::value rate_refusal(const Caller& caller, const UserLimiter::Excess& excess) {
-  auto reply = reply_refused(Refused::rate, caller.user + " " + excess.what + "; try again");
-  reply.as_object()["retry_after_ms"] = excess.retry_after.count();
-  return reply;
-}
-
-std::size_t take_ring_bytes(json::value& reply) {
-  auto* fields = reply.if_object();
-  const auto* field = fields == nullptr ? nullptr : fields->if_contains(kRingBytesField);
-  if (field == nullptr || !field->is_uint64()) return 0;
-  const auto bytes = field->get_uint64();
-  fields->erase(kRingBytesField);
-  return bytes;
+  return reply_refused(Refused::rate, caller.user + " " + excess.what + "; try again",
+                       excess.retry_after);
 }
 
 }  // namespace
@@ -206,9 +197,8 @@ class UserServer::Impl {
     const auto reason = refusal_in(reply);
     if (!reason || !access_.on_refusal) return;
     const bool was_empty = tally_.empty();
-    if (auto single =
-            tally_.add({caller, *reason, std::move(request), text_of(reply.get_object(), "error")},
-                       steady_now()))
+    if (auto single = tally_.add({caller, *reason, std::move(request), api::error_in(reply).error},
+                                 steady_now()))
       report(std::move(*single));
     if (was_empty) report_counts_later();
   }
@@ -244,12 +234,14 @@ class UserServer::Impl {
     if (read.rejection) return refuse(client, *read.rejection);
     auto terms = access_.terms(client.caller, read.request);
     if (terms.refusal && !client.role_certain && refusal_in(*terms.refusal) == Refused::role)
-      terms.refusal->at("error").as_string() +=
-          ". The name service (NSS) has not told wardomd all groups of [access] yet";
+      terms.refusal = reply_refused(
+          Refused::role,
+          api::error_in(*terms.refusal).error +
+              ". The name service (NSS) has not told wardomd all groups of [access] yet");
     if (terms.refusal) return refuse(client, *terms.refusal, std::move(read.request));
     const auto id = ++last_id_;
     limiter_.enqueue(
-        {id, client.account(), text_of(read.request, "do"), terms.at_once, terms.needs});
+        {id, client.account(), api::envelope_of(read.request).do_, terms.at_once, terms.needs});
     pending_.emplace(id, Pending{client, std::move(read.request), line.size(), std::move(terms)});
     client.connection->after(access_.timeouts.queue,
                              [this, id] { turn_away(id, limiter_.withdraw(id, steady_now())); });
@@ -316,7 +308,7 @@ class UserServer::Impl {
 
   void take_answer(const UserLimiter::Job& job, json::value reply, bool came_later) {
     const auto pending = std::move(pending_.extract(job.id).mapped());
-    tally(pending.client.caller, reply, {{"do", job.command}});
+    tally(pending.client.caller, reply, api::with_envelope({}, {.do_ = job.command}));
     const auto ring_bytes = take_ring_bytes(reply);
     const bool serialized = reply.is_object() && reply.get_object().contains(kSerializedResult);
     access_.redact(reply);

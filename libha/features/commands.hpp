@@ -7,10 +7,13 @@
 #include <boost/json/object.hpp>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <span>
 #include <string>
 #include <string_view>
+#include <typeindex>
+#include <utility>
 
 #include "libha/control/caller.hpp"
 #include "libha/control/control_server.hpp"
@@ -18,23 +21,7 @@
 
 namespace wardom::daemon {
 
-class AuditDesk;
-class BalanceApplier;
-class BalanceDesk;
-class DefinitionExchange;
-class DiskCopies;
 class GuestRouter;
-class HealthIntake;
-class HistoryClient;
-class LiveViews;
-class MigrationTls;
-class PacemakerDesk;
-class Relay;
-class ReportDesk;
-class ServiceClient;
-class WhatIfDesk;
-struct Migrations;
-struct Requests;
 struct Sight;
 struct StatusContext;
 
@@ -66,28 +53,28 @@ struct CommandWatch {
   std::shared_ptr<bool> lifetime{std::make_shared<bool>()};
 };
 
-// The objects that carry commands out. They are used on the loop's thread only.
-struct CommandHandlers {
-  std::function<Sight()> sight;
-  std::function<StatusContext()> status;
-  Requests& requests;
-  PacemakerDesk& pacemaker;
-  ReportDesk& reports;
-  GuestRouter* router{nullptr};     // nullptr: no command is passed to another host
-  Migrations* migrations{nullptr};  // needed by their commands only
-  MigrationTls* tls{nullptr};
-  DiskCopies* disk_copies{nullptr};  // nullptr: this host takes no copied disks
-  HealthIntake* health{nullptr};
-  Relay* other_hosts{nullptr};
-  HistoryClient* history{nullptr};
-  BalanceDesk* balance{nullptr};
-  AuditDesk* audit{nullptr};
-  BalanceApplier* applier{nullptr};
-  LiveViews* live{nullptr};
-  const CommandWatch* watch{nullptr};
-  ServiceClient* volume{nullptr};
-  WhatIfDesk* what_if{nullptr};
-  DefinitionExchange* definitions{nullptr};
+// The objects that carry commands out, one of each type, as the features add them. They are used on
+// the loop's thread only. A command whose object is missing fails.
+class CommandHandlers {
+ public:
+  CommandHandlers(std::function<Sight()> its_sight, std::function<StatusContext()> its_status)
+      : sight(std::move(its_sight)), status(std::move(its_status)) {}
+
+  template <class... Part>
+  void add(Part&... parts) {
+    ((parts_[typeid(Part)] = &parts), ...);
+  }
+  template <class Part>
+  [[nodiscard]] Part* find() const {
+    const auto found = parts_.find(typeid(Part));
+    return found == parts_.end() ? nullptr : static_cast<Part*>(found->second);
+  }
+
+  const std::function<Sight()> sight;
+  const std::function<StatusContext()> status;
+
+ private:
+  std::map<std::type_index, void*> parts_;
 };
 
 enum class Effect : std::uint8_t {
@@ -122,5 +109,7 @@ const Command* find_command(std::string_view name);
 // or if `socket` does not accept it; a refusal, if the caller's role does not allow it.
 void dispatch(const CommandHandlers& handlers, Socket socket, const boost::json::object& request,
               const control::Answer& answer);
+// The same, as a server's handler.
+control::Handler serving(const CommandHandlers& handlers, Socket socket);
 
 }  // namespace wardom::daemon

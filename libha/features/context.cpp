@@ -2,11 +2,6 @@
 
 namespace wardom::daemon {
 
-boost::json::value Names::host(HostId id) const {
-  if (id == kNoHost) return nullptr;
-  return host_text(id).c_str();
-}
-
 std::optional<std::string> Names::host_name(HostId id) const {
   return id == kNoHost ? std::nullopt : std::optional(host_text(id));
 }

@@ -1,7 +1,6 @@
 // What every feature may read of the daemon.
 #pragma once
 
-#include <boost/json/value.hpp>
 #include <map>
 #include <optional>
 #include <string>
@@ -21,7 +20,6 @@ class Names {
  public:
   Names(const Config& config, const core::Member& member) : config_(config), member_(member) {}
   explicit Names(const Sight& sight);
-  boost::json::value host(HostId id) const;  // null for no host
   std::optional<std::string> host_name(HostId id) const;
   std::vector<std::string> host_names(const std::vector<HostId>& ids) const;
   std::string host_text(HostId id) const;

@@ -4,8 +4,6 @@
 #include <boost/json.hpp>
 #include <utility>
 
-#include "libha/base/json/fields.hpp"
-#include "libha/control/relay/relay.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
 
@@ -17,26 +15,16 @@ using control::reply_error;
 
 }  // namespace
 
-std::optional<Duration> time_of(const json::object& request, const char* key, Duration most,
-                                Duration otherwise) {
-  const auto* value = request.if_contains(key);
-  if (value == nullptr || value->is_null()) return otherwise;
-  const auto* ms = value->if_int64();
-  if (ms == nullptr || *ms < 0 || *ms > whole_ms(most)) return std::nullopt;
-  return std::chrono::milliseconds{*ms};
-}
-
-std::vector<std::string> waives_of(const json::object& request) {
-  std::vector<std::string> names;
-  if (const auto* waive = request.if_contains("waive"); waive != nullptr && waive->is_array())
-    for (const auto& thing : waive->get_array())
-      if (thing.is_string() && names.size() < kMaxWaives) names.emplace_back(thing.get_string());
-  return names;
+json::value bad_request(const json::object& line, const mapping::Fault& fault) {
+  return api::error_reply(
+      kUsage, {"in the request \"" + api::envelope_of(line).do_ + "\", " + to_text(fault),
+               ErrorId::bad_request});
 }
 
 std::string asker(const Sight& sight, const json::object& request) {
-  const auto by = text_of(request, "by");
-  const auto host = text_of(request, kFromHost);
+  const auto envelope = api::envelope_of(request);
+  const auto& by = envelope.by;
+  const auto& host = envelope.from_host;
   return ((by.empty() ? "somebody" : by) + " on " + (host.empty() ? sight.self.name : host))
       .substr(0, kMaxOperatorBytes);
 }
@@ -67,11 +55,9 @@ json::value no_host(const std::string& name) {
   return api::error_reply(kUsage, unknown_host(name));
 }
 
-control::Answer with_field(control::Answer answer, const char* key, json::value value) {
-  return [answer = std::move(answer), key, value = std::move(value)](json::value reply) {
-    if (auto* result = reply.as_object().if_contains("result"); result && result->is_object())
-      result->get_object()[key] = value;
-    answer(std::move(reply));
+control::Answer with_keys(control::Answer answer, json::object keys) {
+  return [answer = std::move(answer), keys = std::move(keys)](json::value reply) {
+    answer(api::with_result_keys(std::move(reply), keys));
   };
 }
 

@@ -1,4 +1,4 @@
-// What the handlers of requests share: reading a request's fields, and the usual replies.
+// What the handlers of requests share: their argument, and the usual replies.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -45,10 +45,18 @@ struct Call {
   void fail(int exit_code, std::string why) const { later().fail(exit_code, std::move(why)); }
 };
 
-// nullopt: not a number of milliseconds up to `most`; `otherwise` where there is none.
-std::optional<Duration> time_of(const boost::json::object& request, const char* key, Duration most,
-                                Duration otherwise);
-std::vector<std::string> waives_of(const boost::json::object& request);
+boost::json::value bad_request(const boost::json::object& line, const mapping::Fault& fault);
+// nullopt: it is wrong, and has been answered.
+template <class Request>
+std::optional<Request> read_or_refuse(const boost::json::object& line,
+                                      const control::Answer& answer) {
+  Request request{};
+  const auto fault = mapping::shape_of<Request>().read(line, &request, {});
+  if (!fault) return request;
+  answer(bad_request(line, *fault));
+  return std::nullopt;
+}
+
 // "root on n1": who has given the command, and where.
 std::string asker(const Sight& sight, const boost::json::object& request);
 // nullptr: there is none in this domain.
@@ -61,6 +69,5 @@ Error unknown_host(const std::string& name);
 boost::json::value no_host(const std::string& name);
 // Adds these keys to a success: `with_keys(answer, mapping::write_object(Struct{…}))`.
 control::Answer with_keys(control::Answer answer, boost::json::object keys);
-control::Answer with_field(control::Answer answer, const char* key, boost::json::value value);
 
 }  // namespace wardom::daemon

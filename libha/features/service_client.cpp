@@ -6,9 +6,9 @@
 #include <boost/asio/write.hpp>
 #include <boost/json.hpp>
 
+#include "libha/api/error_reply.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/timing.hpp"
-#include "libha/features/health/query/query.hpp"
 
 namespace wardom::daemon {
 
@@ -45,18 +45,16 @@ class ServiceClient::Exchange : public std::enable_shared_from_this<Exchange> {
   }
 
   void receive() {
-    boost::asio::async_read_until(socket_, boost::asio::dynamic_buffer(reply_, service_.max_reply),
-                                  '\n', [self = shared_from_this()](Code failed, std::size_t) {
-                                    if (failed) return self->fail("has given no whole answer");
-                                    auto reply = boost::json::parse(self->reply_, failed);
-                                    const bool valid =
-                                        health_query::field_at(reply, "ok") == true
-                                            ? health_query::field_at(reply, "result").is_object()
-                                            : !health_query::text_at(reply, "error").empty();
-                                    if (!valid)
-                                      return self->fail("has given an answer that makes no sense");
-                                    self->end(std::move(reply));
-                                  });
+    boost::asio::async_read_until(
+        socket_, boost::asio::dynamic_buffer(reply_, service_.max_reply), '\n',
+        [self = shared_from_this()](Code failed, std::size_t) {
+          if (failed) return self->fail("has given no whole answer");
+          auto reply = boost::json::parse(self->reply_, failed);
+          const auto* result = api::result_in(reply);
+          if (!api::is_whole_reply(reply) || (result != nullptr && !result->is_object()))
+            return self->fail("has given an answer that makes no sense");
+          self->end(std::move(reply));
+        });
   }
 
   void fail(const std::string& why) {

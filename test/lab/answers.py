@@ -11,7 +11,6 @@ from pathlib import Path
 
 import jsonschema
 
-SAME_ANSWER = {"--json", "--fail", "--for", "--stays-off", "--yes-i-saw-it-off"}
 NUMBER = re.compile(r"\d+")
 
 
@@ -21,13 +20,9 @@ def schema_of(programs: str) -> dict:
 
 
 def command_of(schema: dict, argv: Sequence[str]) -> str | None:
-    """None if it has no schema, or an option that may change what is printed."""
-    words = [word for word in argv[1:] if word not in SAME_ANSWER]
-    if argv[0] != "wardomctl" or "--json" not in argv or any(w.startswith("-") for w in words):
-        return None
-    named = [" ".join(words[:count]) for count in (2, 1)]
-    return next((name for name, command in schema["commands"].items()
-                 if command.get("printed_by") in named), None)
+    words = argv[3:] if argv[1] == "--socket" else argv[1:]
+    named = (" ".join(words[:count]) for count in (3, 2, 1))
+    return next((name for name in named if name in schema["outputs"]), None)
 
 
 class AnswerCheck:
@@ -38,19 +33,24 @@ class AnswerCheck:
         self.seen: set[tuple[str, str]] = set()
 
     def take(self, programs: str, argv: Sequence[str], printed: str) -> None:
-        if not programs or "--json" not in argv:
+        if not programs or not printed or "wardomctl" not in argv or "--json" not in argv:
             return
         schema = schema_of(programs)
-        command = command_of(schema, argv)
+        command = command_of(schema, argv[argv.index("wardomctl"):])
+        if command is None:
+            self.faults.append(f"{' '.join(argv)}: has no schema")
+            return
         # Most answers differ from an earlier one only in their times.
-        form = (command or "", NUMBER.sub("0", printed))
-        if command is None or form in self.seen:
+        form = (command, NUMBER.sub("0", printed))
+        if form in self.seen:
             return
         self.seen.add(form)
         validator = jsonschema.Draft202012Validator(
-            {**schema["commands"][command]["reply"], "$defs": schema["$defs"]})
+            {**schema["outputs"][command], "$defs": schema["$defs"]})
         self.faults += [f"{command}: {error.json_path}: {error.message}"
-                        for error in validator.iter_errors(json.loads(printed))]
+                        for line in printed.rstrip().split("\n")  # several in `volume dump`
+                        for found in validator.iter_errors(json.loads(line))
+                        for error in found.context or [found]]
 
     def assert_none(self) -> None:
         faults, self.faults = sorted(set(self.faults)), []

@@ -213,7 +213,7 @@ class Cluster:
         command = lab_hosts.enter_command(record, record.host(host), list(argv))
         done = subprocess.run(command, capture_output=True, text=True, timeout=COMMAND_LIMIT_S,
                               input=stdin, env=run.CLEAN_ENV)
-        if done.returncode == 0:
+        if done.returncode in range(4):  # not killed
             self.answers.take(record.wardom_bin, argv, done.stdout)
         return done
 

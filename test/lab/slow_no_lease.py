@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 import unittest
 
-from scenario_support import ScenarioCase, eventually
+from scenario_support import ANY_ID, ScenarioCase, eventually
 
 SLOW_S = 120.0
 
@@ -79,8 +79,7 @@ class NoLease(ScenarioCase):
 
     def test_idle_host_outlives_the_loss_of_its_storage(self) -> None:
         self.await_idle()
-        self.await_no_problem("n1", ("no-lease", "lease-ended"))
-        self.await_no_problem("n1", ("keeper-trouble", "watchdog-unmeasured"), "lease")
+        self.await_no_problem("n1", ANY_ID, "lease")
         wait_s = self.longer_than_a_lease()
         before = self.cluster.incarnation("n1", "n3")
         self.cluster.lab("link", "n3", "storage", "down")

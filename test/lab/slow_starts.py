@@ -10,7 +10,7 @@ import re
 import time
 import unittest
 
-from scenario_support import TEST_HOOK, ScenarioCase, eventually
+from scenario_support import ANY_ID, TEST_HOOK, ScenarioCase, eventually
 
 IMAGE = "/var/tmp/locked.img"
 # No disk, so nothing to boot.
@@ -113,7 +113,7 @@ class Starts(ScenarioCase):
         for host in self.cluster.host_names:
             self.await_problem(host, "disk-has-two-writers", "guest other", "g1")
         self.cluster.must("n3", "virsh", "destroy", "other")
-        self.await_no_problem("n1", "disk-has-two-writers")
+        self.await_no_problem("n1", ANY_ID, "other")
 
     def test_a_host_that_boots_without_the_volume_hinders_only_protected_guests(self) -> None:
         self.define("n3", "twin", self.twin_xml("twin"))

@@ -22,7 +22,7 @@ class Answers(unittest.TestCase):
         check.assert_none()
         hosts[1]["state"] = "asleep"
         check.take(PROGRAMS, argv, json.dumps(hosts))
-        with self.assertRaisesRegex(AssertionError, r"host-list: \$\[1\]\.state: 'asleep'"):
+        with self.assertRaisesRegex(AssertionError, r"host list: \$\[1\]\.state: 'asleep'"):
             check.assert_none()
 
 

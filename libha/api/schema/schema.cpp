@@ -3,9 +3,8 @@
 #include <boost/json/array.hpp>
 #include <utility>
 
-#include "libha/api/commands.hpp"
+#include "libha/api/all_commands.hpp"
 #include "libha/api/policy/guest_settings.hpp"
-#include "libha/base/text/join.hpp"
 
 namespace wardom::api {
 namespace {
@@ -35,42 +34,50 @@ json::object schema_of_settings() {
   return {{"type", "object"}, {"properties", std::move(properties)}};
 }
 
+json::object settings_reference() { return {{"$ref", "#/$defs/GuestSettings"}}; }
+
 template <class Command>
 void add_command(json::object& commands, json::object& definitions) {
   auto& added = commands[Command::kName].emplace_object();
-  if (!Command::kPrintedBy.empty()) added["printed_by"] = Command::kPrintedBy;
   added["request"] = mapping::shape_of<typename Command::Request>().schema(definitions);
+  if (std::is_same_v<Command, ProtectGuest> || std::is_same_v<Command, SetGuest>)
+    added["request"].as_object()["allOf"].emplace_array().push_back(settings_reference());
   added["reply"] = mapping::shape_of<typename Command::Reply>().schema(definitions);
+}
+
+json::object schema_of_output(const Output& output, json::object& definitions) {
+  std::vector<json::object> forms;
+  forms.reserve(output.forms.size());
+  for (const auto form : output.forms) forms.push_back(form().schema(definitions));
+  return mapping::any_of(forms);
+}
+
+json::object document(json::object root, json::object definitions) {
+  definitions["GuestSettings"] = schema_of_settings();
+  if (auto* details = definitions.if_contains("GuestDetails"))
+    details->at("properties").at("settings") = settings_reference();
+  root["$schema"] = "https://json-schema.org/draft/2020-12/schema";
+  root["$defs"] = std::move(definitions);
+  return root;
 }
 
 }  // namespace
 
-json::object interface_schema() {
+json::object interface_schema(const std::vector<Output>& outputs) {
   json::object commands;
+  json::object printed;
   json::object definitions;
-  std::apply([&](auto... one) { (add_command<decltype(one)>(commands, definitions), ...); },
-             Commands{});
-  definitions["GuestSettings"] = schema_of_settings();
-  definitions.at("GuestDetails").at("properties").at("settings") =
-      json::object{{"$ref", "#/$defs/GuestSettings"}};
-  return {{"$schema", "https://json-schema.org/draft/2020-12/schema"},
-          {"commands", std::move(commands)},
-          {"$defs", std::move(definitions)}};
+  boost::mp11::mp_for_each<AllCommands>(
+      [&](auto one) { add_command<decltype(one)>(commands, definitions); });
+  for (const auto& output : outputs) printed[output.words] = schema_of_output(output, definitions);
+  return document({{"outputs", std::move(printed)}, {"commands", std::move(commands)}},
+                  std::move(definitions));
 }
 
-Result<json::object> schema_printed_by(const std::string& words) {
-  auto schema = interface_schema();
-  const auto commands = schema.at("commands").as_object();
-  schema.erase("commands");
-  std::vector<std::string> known;
-  for (const auto& command : commands) {
-    const auto* printed_by = command.value().as_object().if_contains("printed_by");
-    if (printed_by == nullptr || known.emplace_back(printed_by->as_string()) != words) continue;
-    const auto& reply = command.value().at("reply").as_object();
-    schema.insert(reply.begin(), reply.end());
-    return boost::outcome_v2::success(std::move(schema));
-  }
-  return failure("no schema is called \"" + words + "\"; give one of " + joined(known));
+json::object output_schema(const Output& output) {
+  json::object definitions;
+  auto root = schema_of_output(output, definitions);
+  return document(std::move(root), std::move(definitions));
 }
 
 }  // namespace wardom::api

@@ -1,4 +1,5 @@
-// Values of a JSON document by their JSON Pointer. What is missing or of another type is empty.
+// Values of another program's JSON, by their JSON Pointer. What is missing or of another type is
+// empty.
 #pragma once
 
 #include <boost/json/array.hpp>

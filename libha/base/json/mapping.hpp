@@ -367,6 +367,14 @@ const Shape& shape_of() {
   }
 }
 
+template <class Struct, class Value>
+const std::string& key_of(Value Struct::* member) {
+  static const Struct kSample{};
+  return static_cast<const StructShape&>(shape_of<Struct>())
+      .key_at(reinterpret_cast<const char*>(&(kSample.*member)) -
+              reinterpret_cast<const char*>(&kSample));
+}
+
 template <class T>
 boost::json::value write(const T& value) {
   return shape_of<T>().write(&value);

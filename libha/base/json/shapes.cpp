@@ -88,6 +88,14 @@ class AnyShape final : public Shape {
   json::object schema(json::object& /*definitions*/) const override { return {}; }
 };
 
+template <class Fields>
+auto member_at(Fields& fields, std::size_t offset) {
+  const auto found = std::ranges::find_if(
+      fields, [&](const Field& field) { return field.offset == offset && !field.derive; });
+  WARDOM_CHECK(found != fields.end());
+  return found;
+}
+
 std::string definition_name(const char* type) {
   auto full = boost::core::demangle(type);
   for (const auto* part : {"wardom::", "api::", "ctl::", "(anonymous namespace)::"})
@@ -242,14 +250,15 @@ void add_field(std::vector<Field>& fields, const char* name, std::size_t offset,
 }
 
 std::vector<Field>::iterator field_at(std::vector<Field>& fields, std::size_t offset) {
-  const auto found = std::ranges::find_if(
-      fields, [&](const Field& field) { return field.offset == offset && !field.derive; });
-  WARDOM_CHECK(found != fields.end());
-  return found;
+  return member_at(fields, offset);
 }
 
 StructShape::StructShape(const char* type, std::vector<Field> fields)
     : type_(type), fields_(std::move(fields)) {}
+
+const std::string& StructShape::key_at(std::size_t offset) const {
+  return member_at(fields_, offset)->key;
+}
 
 json::value StructShape::write(const void* from) const {
   json::object object(fields_.size());

@@ -105,6 +105,7 @@ class StructShape final : public Shape {
   boost::json::object schema(boost::json::object& definitions) const override;
 
   [[nodiscard]] const std::vector<Field>& fields() const { return fields_; }
+  [[nodiscard]] const std::string& key_at(std::size_t offset) const;
 
  private:
   const char* type_;

@@ -1,4 +1,4 @@
-// Asks wardomd one of the commands of api/commands.hpp.
+// Asks wardomd one of the commands of api/all_commands.hpp.
 #pragma once
 
 #include <chrono>

@@ -13,6 +13,7 @@
 #include <thread>
 #include <utility>
 
+#include "libha/api/envelope.hpp"
 #include "libha/api/error_reply.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/local_formats.hpp"
@@ -95,7 +96,8 @@ class Conversation {
 
 Answer no_answer(const std::string& socket, const std::string& why, const std::string& remedy) {
   Answer answer;
-  answer.error = "wardomd does not answer on " + socket + ": " + why + "; " + remedy;
+  answer.why_unheard = with_remedy("wardomd does not answer on " + socket + ": " + why, remedy);
+  answer.error = answer.why_unheard->message;
   return answer;
 }
 
@@ -104,14 +106,12 @@ Answer read_reply(const std::string& socket, const std::string& reply) {
   if (reply.empty()) return no_answer(socket, "it closed the connection", kRemedy);
   boost::system::error_code error;
   auto value = json::parse(reply, error);
-  const auto* object = error ? nullptr : value.if_object();
-  const auto* ok = object == nullptr ? nullptr : object->if_contains("ok");
-  if (ok == nullptr || !ok->is_bool())
+  if (error || !api::is_reply(value))
     return no_answer(socket, "its reply makes no sense", "are both of the same version?");
   Answer answer;
   answer.heard = Heard::answer;
-  if (const auto* result = object->if_contains("result")) answer.result = *result;
-  if (ok->get_bool()) {
+  if (const auto* result = api::result_in(value)) {
+    answer.result = *result;
     answer.exit_code = kDone;
     return answer;
   }
@@ -122,6 +122,7 @@ Answer read_reply(const std::string& socket, const std::string& reply) {
   answer.retry_after = failed.retry_after_ms;
   answer.error = std::move(failed.error);
   answer.error_id = failed.id;
+  answer.result = std::move(failed.result);
   return answer;
 }
 
@@ -149,9 +150,8 @@ Answer ask_once(const std::string& socket, const json::object& request,
     return answer;
   }
   constexpr auto kRemedy = "see `journalctl -u wardomd` for what it is doing";
-  auto versioned = request;
-  versioned["version"] = kControlVersion;
-  if (!named_command().empty()) versioned["typed"] = named_command();
+  const auto versioned =
+      api::with_envelope(request, {.typed = named_command(), .version = kControlVersion});
   const auto unsent = talk.send_all(json::serialize(versioned) + "\n");
   if (unsent && errno != EPIPE) return no_answer(socket, *unsent, kRemedy);
   std::string reply;

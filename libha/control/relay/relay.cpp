@@ -4,6 +4,8 @@
 #include <boost/json.hpp>
 #include <exception>
 
+#include "libha/api/envelope.hpp"
+#include "libha/api/error_reply.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/base/timing.hpp"
@@ -22,13 +24,6 @@ std::optional<json::object> parse_relayed(const std::string& text) {
   auto value = json::parse(text, error);
   if (error || !value.is_object()) return std::nullopt;
   return std::move(value.get_object());
-}
-
-bool is_relay_reply(const json::object& reply) {
-  const auto* ok = reply.if_contains("ok");
-  if (ok == nullptr || !ok->is_bool()) return false;
-  const auto* error = reply.if_contains("error");
-  return ok->get_bool() ? reply.contains("result") : error != nullptr && error->is_string();
 }
 
 }  // namespace
@@ -65,18 +60,16 @@ void Relay::ask(HostId host, const json::object& request, Duration timeout,
   if (host == link_.own().host) return serve(host, request, answer);
   const auto name = link_.name(host);
   if (const auto why = why_not_sent(host, json::serialize(request).size()); !why.empty()) {
-    auto error = control::reply_error(
-        kFailed, "this is for " + name + " to do, and " + why + "; run the command on " + name);
-    if (has_just_left(host)) error.as_object()["silent"] = true;
-    return answer(std::move(error));
+    return answer(api::error_reply(
+        {.error = "this is for " + name + " to do, and " + why + "; run the command on " + name,
+         .silent = has_just_left(host)}));
   }
   begin({host}, request, timeout, [host, name, answer](Replies replies) {
     if (replies.silent.empty()) return answer(std::move(replies.by_host.at(host)));
-    auto error = control::reply_error(
-        kFailed, replies.silent.at(host) + "; it may have carried the command out: see " +
-                     "`wardomctl status`, and if not, run the command on " + name);
-    error.as_object()["silent"] = true;
-    answer(std::move(error));
+    answer(api::error_reply({.error = replies.silent.at(host) +
+                                      "; it may have carried the command out: see " +
+                                      "`wardomctl status`, and if not, run the command on " + name,
+                             .silent = true}));
   });
 }
 
@@ -145,7 +138,7 @@ void Relay::on_reply(const wire::RelayReply& reply) {
   if (reply.json.empty()) return;
   auto parsed = parse_relayed(reply.json);
   record(reply.number, reply.from,
-         parsed && is_relay_reply(*parsed)
+         parsed && api::is_whole_reply(*parsed)
              ? json::value(std::move(*parsed))
              : control::reply_error(kFailed, "the reply of " + link_.name(reply.from) +
                                                  " makes no sense; is it of another release?"));
@@ -257,8 +250,7 @@ void Relay::on_request(const wire::RelayRequest& request) {
 }
 
 void Relay::serve(HostId from, json::object request, const control::Answer& answer) {
-  request[kFromHost] = link_.name(from);
-  serve_(request, answer);
+  serve_(api::with_envelope(std::move(request), {.from_host = link_.name(from)}), answer);
 }
 
 }  // namespace wardom::daemon

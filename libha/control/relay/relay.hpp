@@ -24,9 +24,6 @@
 
 namespace wardom::daemon {
 
-// The field of a relayed request that names the host on which it was given. The field "by" names
-// the person.
-inline constexpr const char* kFromHost = "from_host";
 // Requests that wait for other hosts; and as many of theirs that wait here.
 inline constexpr std::size_t kMaxRelayed = 256;
 // A request that took longer to arrive is dropped.
@@ -67,7 +64,7 @@ class Relay {
   // Bytes on the ring.
   using Meter = std::shared_ptr<std::uint64_t>;
 
-  // `serve`: carries a request out on this host. It has the field kFromHost.
+  // `serve`: carries a request out on this host. Its envelope has `from_host`.
   Relay(RelayLink& link, control::Handler serve) : link_(link), serve_(std::move(serve)) {}
 
   // Why that host cannot be asked now; empty: it can. This host always can, without a ring too.

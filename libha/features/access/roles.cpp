@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "libha/base/json/fields.hpp"
+#include "libha/api/all_commands.hpp"
 #include "libha/base/text/join.hpp"
 #include "libha/control/user_access.hpp"
 #include "libha/features/access/redaction.hpp"
@@ -29,20 +29,22 @@ struct GuardedField {
   bool counts_if_empty;
 };
 
-constexpr auto kGuardedFields = std::to_array<GuardedField>({
-    // A migration to any URI gives the guest's memory away, and a URI can name a program to run.
-    {"overrides", Role::root, true},
-    {"to_node", Role::root, true},  // Pacemaker's agent
-    // As confirm-dead, they put a person's word in the place of a check that protects data.
-    {"waive", Role::admin, false},
-    {"disks_on", Role::admin, false},
-});
+std::array<GuardedField, 4> guarded_fields() {
+  using mapping::key_of;
+  return {{
+      // A migration to any URI gives the guest's memory away, and a URI can name a program to run.
+      {key_of(&api::MigrateRequest::overrides), Role::root, true},
+      {key_of(&api::MigrateRequest::to_node), Role::root, true},  // Pacemaker's agent
+      // As confirm-dead, they put a person's word in the place of a check that protects data.
+      {key_of(&api::ProtectRequest::waive), Role::admin, false},
+      {key_of(&api::ProtectRequest::disks_on), Role::admin, false},
+  }};
+}
 
 bool is_given(const GuardedField& field, const json::object& request) {
-  const auto* value = request.if_contains(field.name);
-  if (value == nullptr) return false;
-  const bool empty = value->is_null() || *value == "" || *value == json::array();
-  return field.counts_if_empty || !empty;
+  if (!request.contains(field.name)) return false;
+  const auto& value = request.at(field.name);
+  return field.counts_if_empty || !(value.is_null() || value == "" || value == json::array());
 }
 
 std::string role_needed(const Config::Access& access, Role role) {
@@ -70,7 +72,7 @@ json::value refuse_role(const Config::Access& access, const control::Caller& cal
 // write that field, so only what looks like a command is repeated.
 std::string shown_name(std::string_view name, const json::object& request) {
   constexpr std::size_t kLongestCommand = 40;
-  const auto typed = text_of(request, "typed");
+  const auto typed = api::envelope_of(request).typed;
   const bool plain = !typed.empty() && typed.size() <= kLongestCommand &&
                      typed.find_first_not_of("abcdefghijklmnopqrstuvwxyz- ") == std::string::npos;
   const bool same = std::ranges::equal(
@@ -79,30 +81,40 @@ std::string shown_name(std::string_view name, const json::object& request) {
   return "`wardomctl " + typed + "` is refused: its request " + std::string(name);
 }
 
-// Commands that change nothing, and may ask every host of the domain.
-constexpr auto kGatheringCommands =
-    std::to_array<std::string_view>({"history", "balance-status", "guest-list-unprotected",
-                                     "guest-check", "migration-list", "migration-show"});
+template <class... Typed>
+bool is_command(const Command& command) {
+  return ((command.name == Typed::kName) || ...);
+}
+
+// One that cannot be read is refused later, and costs nothing.
+template <class Typed>
+typename Typed::Request arguments_if(const Command& command, const json::object& request) {
+  using Request = typename Typed::Request;
+  if (!is_command<Typed>(command)) return {};
+  return mapping::if_read(mapping::read<Request>(request)).value_or(Request{});
+}
 
 control::JobNeeds needs_of(const Command& command, const json::object& request) {
   constexpr std::int64_t kLongList = 100;
   constexpr std::size_t kGatheringAtOnce = 16;
-  if (command.name == "whatif") return {.pool = "whatif", .pool_size = 1};
-  if (command.name == "migration-list" && count_of(request, "last").value_or(0) > kLongList)
+  if (is_command<api::AskWhatIf>(command)) return {.pool = "whatif", .pool_size = 1};
+  if (arguments_if<api::ListMigrations>(command, request).last > kLongList)
     return {.ring = true, .pool = "long list", .pool_size = 1};
-  if (std::ranges::count(kGatheringCommands, command.name) > 0)
+  // These change nothing, and may ask every host of the domain.
+  if (is_command<api::GetHistory, api::GetBalanceStatus, api::ListUnprotected, api::CheckGuest,
+                 api::ListMigrations, api::ShowMigration>(command))
     return {.ring = true, .pool = "gathering", .pool_size = kGatheringAtOnce};
   // Of the changes, only this one asks all hosts for each of many guests.
-  if (command.name == "guest-protect") return {.changes = true, .ring = true};
+  if (is_command<api::ProtectGuest>(command)) return {.changes = true, .ring = true};
   return {.changes = command.effect == Effect::changes,
-          .ring = command.name == "health" && !text_of(request, "host").empty()};
+          .ring = !arguments_if<api::GetHealth>(command, request).host.empty()};
 }
 
 control::RequestTerms terms_of(const Config::Access& access, const control::Caller& caller,
                                const json::object& request) {
   control::RequestTerms terms;
   terms.refusal = role_refusal(access, caller, request);
-  const auto* command = find_command(text_of(request, "do"));
+  const auto* command = find_command(api::envelope_of(request).do_);
   if (command == nullptr) return terms;
   if (command->role >= Role::operator_) {
     terms.may_wait = true;
@@ -112,9 +124,9 @@ control::RequestTerms terms_of(const Config::Access& access, const control::Call
   terms.needs.may_use_reserve = command->role >= Role::admin;
   if (terms.needs.ring && !terms.needs.changes) terms.at_once = 2;
   // Each keeps a processor or the storage busy for a while.
-  if (command->name == "balance-plan" || command->name == "audit-verify" ||
-      command->name == "whatif" || command->name == "guest-export" ||
-      command->name == "guest-plan" || command->name.starts_with("volume-")) {
+  if (is_command<api::PlanBalance, api::VerifyAudit, api::AskWhatIf, api::ExportRules,
+                 api::PlanRules, api::ShowVolume, api::CheckVolume, api::HoldVolume,
+                 api::ResumeVolume>(*command)) {
     terms.at_once = 1;
     terms.surcharge = std::chrono::milliseconds{50};
   }
@@ -125,12 +137,12 @@ control::RequestTerms terms_of(const Config::Access& access, const control::Call
 
 std::optional<json::value> role_refusal(const Config::Access& access, const control::Caller& caller,
                                         const json::object& request) {
-  const auto* command = find_command(text_of(request, "do"));
+  const auto* command = find_command(api::envelope_of(request).do_);
   if (command == nullptr) return std::nullopt;
   if (caller.role < command->role)
     return refuse_role(access, caller, shown_name(command->name, request), command->role);
   if (command->effect != Effect::changes) return std::nullopt;
-  for (const auto& field : kGuardedFields)
+  for (const auto& field : guarded_fields())
     if (caller.role < field.role && is_given(field, request))
       return refuse_role(access, caller,
                          shown_name(command->name, request) + " with " + std::string(field.name),
@@ -138,20 +150,15 @@ std::optional<json::value> role_refusal(const Config::Access& access, const cont
   return std::nullopt;
 }
 
-json::value role_table(const Config::Access& access) {
-  json::array rows;
+api::RoleTable role_table(const Config::Access& access) {
+  const auto least = [](const auto& one) {
+    return api::LeastRole{std::string(one.name), std::string(to_text(one.role))};
+  };
+  api::RoleTable table{{access.viewers, access.operators, access.admins}};
   for (const auto& command : commands())
-    rows.push_back(json::object{{"name", command.name},
-                                {"role", to_text(command.role)},
-                                {"changes", command.effect == Effect::changes}});
-  json::array fields;
-  for (const auto& field : kGuardedFields)
-    fields.push_back(json::object{{"name", field.name}, {"role", to_text(field.role)}});
-  return json::object{{"groups", json::object{{"viewer", json::value_from(access.viewers)},
-                                              {"operator", json::value_from(access.operators)},
-                                              {"admin", json::value_from(access.admins)}}},
-                      {"commands", std::move(rows)},
-                      {"fields", std::move(fields)}};
+    table.commands.push_back({least(command), command.effect == Effect::changes});
+  for (const auto& field : guarded_fields()) table.fields.push_back(least(field));
+  return table;
 }
 
 std::shared_ptr<const control::UserAccess> user_access(const Config::Access& access,

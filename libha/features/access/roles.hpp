@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 
+#include "libha/api/access.hpp"
 #include "libha/config/config.hpp"
 #include "libha/control/caller.hpp"
 #include "libha/features/commands.hpp"
@@ -17,8 +18,7 @@ std::optional<boost::json::value> role_refusal(const Config::Access& access,
                                                const control::Caller& caller,
                                                const boost::json::object& request);
 
-// {"groups":{ROLE:[…]},"commands":[{"name","role","changes"}],"fields":[{"name","role"}]}
-boost::json::value role_table(const Config::Access& access);
+api::RoleTable role_table(const Config::Access& access);
 
 // What opens the control socket to these roles. `watch` outlives the server, and may be set later.
 std::shared_ptr<const control::UserAccess> user_access(const Config::Access& access,

@@ -177,7 +177,8 @@ void BalanceApplier::take_outcome(const json::value& reply) {
 void BalanceApplier::wait_for_outcome() {
   ask(control::wait_request(shown_move().id, shown_move().route.from),
       [this](const json::value& reply) {
-        if (!api::error_in(reply).result.is_object()) return ask_again(reply);
+        if (!has_succeeded(reply) && !api::error_in(reply).result.is_object())
+          return ask_again(reply);
         take_outcome(reply);
       });
 }

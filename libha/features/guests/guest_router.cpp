@@ -32,17 +32,6 @@ constexpr Duration kSettleTimeout = std::chrono::seconds{2};
 
 bool succeeded(const json::value& reply) { return api::result_in(reply) != nullptr; }
 
-// nullopt: the request is answered.
-template <class Request>
-std::optional<Request> read_to_route(const json::object& request, const control::Answer& answer) {
-  auto asked = mapping::read<Request>(request);
-  if (!asked)
-    answer(api::error_reply(kUsage, {"in the request \"" + api::envelope_of(request).do_ + "\", " +
-                                         asked.error().message,
-                                     ErrorId::bad_request}));
-  return mapping::if_read(std::move(asked));
-}
-
 // Unless it names a time itself.
 json::object with_patience(json::object request, api::Milliseconds time = kUsualGuestCommand) {
   request.emplace(mapping::key_of(&api::GuestRequest::patience_ms), time.count());
@@ -231,7 +220,7 @@ void GuestRouter::protect(const json::object& request, const control::Answer& an
 
 void GuestRouter::to_definition(const json::object& request, bool protects,
                                 const control::Answer& answer) {
-  const auto asked = read_to_route<api::GuestCheckRequest>(request, answer);
+  const auto asked = read_or_refuse<api::GuestCheckRequest>(request, answer);
   if (!asked) return;
   const auto& guest = asked->guest;
   if (guest.empty()) return answer(reply_error(kUsage, "no guest is named"));
@@ -316,7 +305,7 @@ GuestRouter::Record GuestRouter::resolve(const json::object& request,
                                          const control::Answer& answer) const {
   const auto sight = sight_();
   const auto& member = sight.loop.member();
-  const auto asked = read_to_route<api::GuestRequest>(request, answer);
+  const auto asked = read_or_refuse<api::GuestRequest>(request, answer);
   if (!asked) return std::nullopt;
   const auto& guest = asked->guest;
   if (const auto more = namesakes_here(sight, guest); !more.empty()) {
@@ -386,7 +375,7 @@ void GuestRouter::unprotect(const json::object& request, const control::Answer& 
 
 void GuestRouter::migrate(const json::object& request, const control::Answer& answer) {
   const auto sight = sight_();
-  const auto asked = read_to_route<api::MigrateRequest>(request, answer);
+  const auto asked = read_or_refuse<api::MigrateRequest>(request, answer);
   if (!asked) return;
   // Pacemaker asks the source itself, and relies on a failure anywhere else.
   if (asked->to_node) return relay_.ask(sight.self.id, request, {}, answer);
@@ -444,7 +433,7 @@ void GuestRouter::retry(const json::object& request, const control::Answer& answ
 void GuestRouter::bring_up(const core::GuestView& view, const json::object& request,
                            const control::Answer& answer) {
   const auto sight = sight_();
-  const auto asked = read_to_route<api::GuestPowerRequest>(request, answer);
+  const auto asked = read_or_refuse<api::GuestPowerRequest>(request, answer);
   if (!asked) return;
   const auto& on = asked->on;
   const auto* wanted = on.empty() ? nullptr : member_called(sight, on);
@@ -488,7 +477,7 @@ void GuestRouter::stop(const json::object& request, const control::Answer& answe
 // ---- passing on ---------------------------------------------------------------------------------
 
 void GuestRouter::to_host(const json::object& request, const control::Answer& answer) {
-  const auto asked = read_to_route<api::AboutHost>(request, answer);
+  const auto asked = read_or_refuse<api::AboutHost>(request, answer);
   if (!asked) return;
   const auto* host = member_called(sight_(), asked->host);
   if (host == nullptr) return answer(no_host(asked->host));
@@ -498,7 +487,7 @@ void GuestRouter::to_host(const json::object& request, const control::Answer& an
 // By its UUID: that host may know other guests by its name.
 void GuestRouter::pass(HostId host, GuestId guest, json::object request,
                        const control::Answer& answer) {
-  const auto asked = read_to_route<api::GuestRequest>(request, answer);
+  const auto asked = read_or_refuse<api::GuestRequest>(request, answer);
   if (!asked) return;
   const Duration timeout = asked->patience_ms.value_or(api::Milliseconds{0}) + kPassMargin;
   relay_.ask(host, mapping::overlaid(std::move(request), api::GuestRequest{to_uuid(guest)}),

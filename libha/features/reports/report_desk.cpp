@@ -3,7 +3,6 @@
 #include <random>
 #include <utility>
 
-#include "libha/base/json/fields.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/model/severity_text.hpp"
 
@@ -59,8 +58,8 @@ void ReportDesk::test(const Call<api::TestReports>& call) {
     return call.fail(kUsage, "wardom.toml names nobody who is told: add a [[report]]");
   auto report = new_report(core::Event::test, core::Severity::notice, wall_());
   report.host = self_.name;
-  report.text =
-      "A test by " + text_of(call.line, "by") + " on " + self_.name + ": nothing happened.";
+  const auto asker = api::envelope_of(call.line).by;
+  report.text = "A test by " + asker + " on " + self_.name + ": nothing happened.";
   reporter_.add(report);
   call.reply({to_hex(report.id)});
 }

@@ -1,6 +1,7 @@
 #include "libha/features/status/domain_view.hpp"
 
 #include <algorithm>
+#include <set>
 #include <string_view>
 #include <tuple>
 #include <utility>
@@ -30,6 +31,26 @@ std::optional<api::MaintenanceOrder> shown_maintenance(const std::optional<Maint
   return api::MaintenanceOrder{word->on, word->restart, word->since, input::as_utf8(word->by)};
 }
 
+std::set<HostId> unheard_hosts(const std::vector<core::HostView>& hosts) {
+  using enum core::HostState;
+  std::set<HostId> unheard;
+  for (const auto& view : hosts)
+    if (const auto state = view.judged.state;
+        state == suspect || state == unknown || state == dead || state == daemon_down)
+      unheard.insert(view.host);
+  return unheard;
+}
+
+std::optional<api::GuestCondition> guest_condition(const core::GuestView& view,
+                                                   api::GuestState state,
+                                                   const std::set<HostId>& unheard) {
+  if (state == api::GuestState::running && unheard.contains(view.owner))
+    return api::GuestCondition::unconfirmed;
+  if (state == api::GuestState::stopped && view.entry.wanted == Wanted::running)
+    return api::GuestCondition::down;
+  return std::nullopt;
+}
+
 std::optional<api::NewestRecovery> newest_recovery(const Sight& sight, const Names& names) {
   const auto* recovery = sight.loop.book().last();
   if (recovery == nullptr) return std::nullopt;
@@ -47,7 +68,7 @@ RenderedDomain DomainView::render(const StatusContext& sight) {
   keep_guests(sight);
   keep_loads(sight, hosts);
   LostGuests lost;
-  const auto guests = guest_list(sight, lost);
+  const auto guests = guest_list(sight, hosts, lost);
   auto found = domain_problems(sight);
   lost.add_problems(sight, found);
   RenderedDomain rendered;
@@ -123,8 +144,10 @@ void DomainView::keep_loads(const Sight& sight, const std::vector<core::HostView
 }
 
 // As a field that follows others.
-std::string DomainView::guest_list(const Sight& sight, LostGuests& lost) {
+std::string DomainView::guest_list(const Sight& sight, const std::vector<core::HostView>& hosts,
+                                   LostGuests& lost) {
   using api::GuestState;
+  const auto unheard = unheard_hosts(hosts);
   std::string list = "," + site::serialized_key(&api::LiveDomain::guests) + "[";
   list.reserve(guests_.empty() ? 0 : guests_.size() * (guests_.front().head.size() + 32));
   for (auto& guest : guests_) {
@@ -139,7 +162,13 @@ std::string DomainView::guest_list(const Sight& sight, LostGuests& lost) {
     guest.down = view.entry.wanted == Wanted::running && state != GuestState::running &&
                  state != GuestState::migrating && state != GuestState::unknown;
     list.append(&guest == &guests_.front() ? "" : ",").append(guest.head);
-    list.append(api::word_of(state)).append("\"}");
+    list.append(api::word_of(state));
+    if (const auto condition = guest_condition(view, state, unheard))
+      list.append("\",")
+          .append(site::serialized_key(&api::DomainGuest::condition))
+          .append("\"")
+          .append(api::word_of(*condition));
+    list.append("\"}");
   }
   list += "]";
   return list;

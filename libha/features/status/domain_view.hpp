@@ -38,7 +38,8 @@ class DomainView {
 
   void keep_guests(const Sight& sight);
   void keep_loads(const Sight& sight, const std::vector<core::HostView>& hosts);
-  std::string guest_list(const Sight& sight, LostGuests& lost);
+  std::string guest_list(const Sight& sight, const std::vector<core::HostView>& hosts,
+                         LostGuests& lost);
   [[nodiscard]] std::vector<api::DomainHost> host_list(
       const Sight& sight, const std::vector<core::HostView>& hosts) const;
   [[nodiscard]] site::Problem rated(const Sight& sight, wire::ShownProblem problem) const;

@@ -42,14 +42,18 @@ std::vector<api::Problem> problem_list(const std::vector<wire::ShownProblem>& al
 api::Profile profile_object(const Sight& sight) {
   const auto& geometry = sight.geometry;
   if (geometry.t_f_ms == 0) return {};
-  const auto after_lease = whole_ms(delay_after_lease(sight, sight.self.id));
+  const auto in_s = [](Duration time) { return static_cast<double>(whole_ms(time)) / 1000.0; };
+  const auto& timing = sight.config.timing;
+  const auto after_lease = delay_after_lease(sight, sight.self.id);
   const auto d = lease_silence(std::chrono::milliseconds{geometry.t_f_ms},
                                std::chrono::milliseconds{geometry.w_ms});
   return {.t_f_s = seconds(geometry.t_f_ms),
           .w_s = seconds(geometry.w_ms),
-          .d_s = static_cast<double>(whole_ms(d)) / 1000.0,
+          .d_s = in_s(d),
           .l_late_s = seconds(geometry.l_late_ms),
-          .after_lease_s = static_cast<double>(after_lease) / 1000.0};
+          .after_lease_s = in_s(after_lease),
+          .restart = api::RestartTimes{in_s(timing.suspect_after), in_s(power_off_wait(timing)),
+                                       in_s(d + after_lease)}};
 }
 
 // No guest is known, and there may be some.

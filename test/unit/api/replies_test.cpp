@@ -1,10 +1,11 @@
 // The reply types, against what released programs have answered.
 #include <boost/json.hpp>
 #include <catch2/catch.hpp>
+#include <filesystem>
 #include <fstream>
 #include <iterator>
 
-#include "libha/api/commands.hpp"
+#include "libha/api/all_commands.hpp"
 #include "libha/core/model/failures.hpp"
 #include "libha/core/model/guest_life.hpp"
 
@@ -35,31 +36,40 @@ void check_words_are_the_cores() {
   CHECK(count == mapping::enumerators<Enum>().words.size());
 }
 
+// Of each release that has recorded an answer of that name.
 template <class Command>
-void check_is_read_whole(const std::string& release) {
-  CAPTURE(release);
-  std::string name(Command::kPrintedBy);
-  std::ranges::replace(name, ' ', '-');
-  std::ifstream file(RELEASED + release + "/json/" + name + ".json");
-  const auto old = boost::json::parse(std::string(std::istreambuf_iterator<char>(file), {}));
-  const auto reply = reply_in<Command>(old);
-  INFO((reply ? "" : reply.error().message));
-  REQUIRE(reply.has_value());
-  check_is_within(old, mapping::write(reply.value()));
+void check_is_read_whole(const std::string& name = std::string(Command::kName)) {
+  int recorded = 0;
+  for (const auto* release : {"212e04c", "ed687a8", "a3aa4e31"}) {
+    std::ifstream file(std::filesystem::path(RELEASED) / release / "json" / (name + ".json"));
+    if (!file) continue;
+    ++recorded;
+    CAPTURE(release, name);
+    const auto old = boost::json::parse(std::string(std::istreambuf_iterator<char>(file), {}));
+    const auto reply = reply_in<Command>(old);
+    INFO((reply ? "" : reply.error().message));
+    REQUIRE(reply.has_value());
+    check_is_within(old, mapping::write(reply.value()));
+  }
+  CHECK(recorded > 0);
 }
 
 }  // namespace
 
 TEMPLATE_TEST_CASE("a_released_answer_is_read_whole", "", GetStatus, GetKeyStatus, ListHosts,
-                   ShowHost, ListGuests, ShowGuest, ListReports) {
-  for (const auto* release : {"212e04c", "ed687a8", "a3aa4e31"})
-    check_is_read_whole<TestType>(release);
+                   ShowHost, ListGuests, ShowGuest, ListReports, AskWhatIf, VerifyAudit,
+                   PlanBalance, GetBalanceStatus, CheckGuest, ListUnprotected, MigrateGuest,
+                   ListRules, SetGuest, GetHealth, ListMigrations, ShowMigration, ListRoles,
+                   GetTimeline, ListRecoveries, WhoAmI) {
+  check_is_read_whole<TestType>();
 }
 
-TEST_CASE("an_answer_that_only_some_releases_have_recorded_is_read_whole") {
-  check_is_read_whole<AskWhatIf>("212e04c");
-  check_is_read_whole<AskWhatIf>("a3aa4e31");
-  check_is_read_whole<ReadDevices>("212e04c");
+TEST_CASE("a_released_answer_of_another_name_is_read_whole") {
+  check_is_read_whole<ReadDevices>("quorum-status");
+  check_is_read_whole<MigrateGuest>("guest-migrate-dry-run");
+  check_is_read_whole<GetHealth>("health-host");
+  check_is_read_whole<AskWhy>("why-host");
+  check_is_read_whole<AskWhy>("why-guest");
 }
 
 TEST_CASE("a_status_without_a_key_is_not_taken_for_a_calm_one") {

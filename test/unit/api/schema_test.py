@@ -22,9 +22,8 @@ def schema(*words):
 
 class Schema(unittest.TestCase):
     def test_each_answer_has_a_valid_schema_of_its_own(self):
-        for command in schema()["commands"].values():
-            words = command.get("printed_by", "").split()
-            jsonschema.Draft202012Validator.check_schema(schema(*words))
+        for words in schema()["outputs"]:
+            jsonschema.Draft202012Validator.check_schema(schema(*words.split()))
 
     def test_it_takes_a_real_answer_and_refuses_a_wrong_one(self):
         hosts = json.loads((ROOT / "test/released/a3aa4e31/json/host-list.json").read_text())

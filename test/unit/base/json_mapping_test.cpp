@@ -43,6 +43,13 @@ inline void json_keys(mapping::Keys<Stored>& keys) {
       .flatten(&Stored::part);
 }
 
+struct Varying {
+  std::variant<std::uint64_t, std::string> id{};
+  std::optional<Part> part{};
+};
+BOOST_DESCRIBE_STRUCT(Varying, (), (id, part))
+inline void json_keys(mapping::Keys<Varying>& keys) { keys.flatten(&Varying::part); }
+
 constexpr std::string_view kWhole =
     R"({"do":"it","parts":[{"size":255,"mode":"pre-copy"},{"size":0,"mode":"default"}],)"
     R"("host":null,"flags":{"a":true},"added":6,"guest":null})";
@@ -92,14 +99,32 @@ TEST_CASE("keys_can_be_renamed_derived_flattened_and_wrong") {
   CHECK(mapping::parse<Stored>("{}").error().message == R"("size" is missing)");
 }
 
+TEST_CASE("variants_and_groups_of_keys_are_written_as_they_were_read") {
+  for (const auto* text :
+       {R"({"id":18446744073709551615})", R"({"id":"a","size":1,"mode":"default"})"})
+    CHECK(boost::json::serialize(mapping::write(mapping::parse<Varying>(text).value())) == text);
+  CHECK(mapping::parse<Varying>(R"({"id":1,"size":1})").error().message == R"("mode" is missing)");
+  CHECK(mapping::parse<Varying>(R"({"id":-1})").error().message == R"("id" must be a text)");
+  boost::json::object definitions;
+  mapping::shape_of<Varying>().schema(definitions);
+  CHECK(definitions.at("MappingTestVarying").at("properties").as_object().size() == 3);
+  CHECK(definitions.at("MappingTestVarying").at("required").as_array().size() == 1);
+}
+
+TEST_CASE("an_object_that_is_passed_on_keeps_its_unknown_keys") {
+  CHECK(boost::json::serialize(mapping::overlaid({{"size", 9}, {"later", true}}, Part{1})) ==
+        R"({"size":1,"later":true,"mode":"pre-copy"})");
+  CHECK(mapping::key_of(&Stored::time) == "time_ms");
+}
+
 TEST_CASE("the_schema_requires_what_is_always_written") {
   boost::json::object definitions;
-  CHECK(mapping::shape_of<Whole>().schema(definitions).at("$ref") == "#/$defs/Whole");
-  const auto& whole = definitions.at("Whole");
+  CHECK(mapping::shape_of<Whole>().schema(definitions).at("$ref") == "#/$defs/MappingTestWhole");
+  const auto& whole = definitions.at("MappingTestWhole");
   CHECK(boost::json::serialize(whole.at("required")) ==
         R"(["do","parts","host","flags","added","guest"])");
   CHECK(whole.at_pointer("/properties/guest/anyOf/1/type") == "null");
-  CHECK(definitions.at("Part").at_pointer("/properties/mode/enum/0") == "pre-copy");
+  CHECK(definitions.at("MappingTestPart").at_pointer("/properties/mode/enum/0") == "pre-copy");
 }
 
 }  // namespace wardom::mapping_test

@@ -21,6 +21,7 @@
 #include "libha/base/proc/descriptor.hpp"
 #include "libha/control/control_server.hpp"
 #include "libha/control/refusal_tally.hpp"
+#include "libha/control/serialized_reply.hpp"
 #include "libha/control/user_access.hpp"
 
 namespace wardom::control {

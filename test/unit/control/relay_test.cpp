@@ -114,7 +114,7 @@ TEST_CASE_METHOD(RelayRig, "relayed_request_names_who_asked_and_where") {
   deliver();
   REQUIRE(n2.served.size() == 1);
   CHECK(n2.served[0].at("by") == "root");
-  CHECK(n2.served[0].at(kFromHost) == "n1");
+  CHECK(n2.served[0].at("from_host") == "n1");
   CHECK(n3.served.empty());
   REQUIRE(answers.size() == 1);
   CHECK(answers[0].at("result") == "n2");

@@ -148,7 +148,7 @@ TEST_CASE_METHOD(ApiFixture, "action_is_answered_when_the_core_replies") {
   CHECK(command.wish == core::Wish::trust_bmc);
   CHECK(command.host == HostId{2});
   CHECK(command.by == "root on n1");
-  requests.on_reply({command.request, false, kRefused, "host 2 is not distrusted"});
+  to_core.on_reply({command.request, false, kRefused, "host 2 is not distrusted"});
   CHECK(last_answer.at("exit") == kRefused);
   CHECK(last_answer.at("error") == "n2 is not distrusted");
 }

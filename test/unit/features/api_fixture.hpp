@@ -10,10 +10,16 @@
 
 #include "libha/adapters/libvirt/hypervisor.hpp"
 #include "libha/features/commands.hpp"
+#include "libha/features/guests/guest_requests.hpp"
+#include "libha/features/guests/hook_requests.hpp"
 #include "libha/features/guests/probes/disk_guard.hpp"
+#include "libha/features/guests/protection_requests.hpp"
+#include "libha/features/hosts/host_requests.hpp"
+#include "libha/features/hosts/key_requests.hpp"
+#include "libha/features/hosts/quorum_requests.hpp"
 #include "libha/features/pacemaker/pacemaker_desk.hpp"
+#include "libha/features/pacemaker/pacemaker_requests.hpp"
 #include "libha/features/reports/report_desk.hpp"
-#include "libha/features/requests.hpp"
 #include "test/unit/features/guests/needs_fixture.hpp"
 #include "test/unit/features/status/views_fixture.hpp"
 
@@ -23,12 +29,18 @@ struct ApiFixture {
   static constexpr std::int64_t kNowMs = 1'700'000'000'000;
   static WallTime now() { return WallTime{kNowMs}; }
 
+  CommandHandlers basic_handlers() {
+    CommandHandlers handlers{[this] { return sight(); }, [this] { return sight(); }};
+    handlers.add(desk, reports, host_requests, guest_requests, hook_requests, protection, resources,
+                 key_requests, quorum_requests);
+    return handlers;
+  }
+
   // The answer, or null if it does not come at once.
   boost::json::value ask(const boost::json::object& request, Socket socket = Socket::control) {
     last_answer = nullptr;
-    CommandHandlers handlers{[this] { return sight(); }, [this] { return sight(); }, requests, desk,
-                             reports};
-    handlers.watch = &watch;
+    auto handlers = basic_handlers();
+    handlers.add(watch);
     dispatch(handlers, socket, request,
              [this](boost::json::value answer) { last_answer = std::move(answer); });
     return last_answer;
@@ -67,10 +79,9 @@ struct ApiFixture {
             ignore, ignore, ignore,
             [this](const port::ActDone& done) {
               boost::asio::post(io, [this, done] {
-                if (done.act == port::Act::describe)
-                  requests.on_described(done);
-                else
-                  acts.push_back(done);
+                if (done.act != port::Act::describe) return acts.push_back(done);
+                protection.on_described(done);
+                resources.on_described(done);
               });
             }};
   }
@@ -98,14 +109,17 @@ struct ApiFixture {
   PacemakerDesk desk{config, self.id, now, [this](const core::Note& note) { told.push_back(note); },
                      [this](const Alert& /*alert*/) { ++heard; }};
   ReportDesk reports{config, self, storage.root + "/reports", {self.id, {}, {}, now}};
-  Requests requests{
-      [this] { return sight(); },
-      hypervisor,
-      inspections,
-      [this](const std::string& xml, const auto& answer) { check_disks(xml, answer); },
-      [this](core::Input input) { submitted.push_back(std::move(input)); },
-      {},
-      {}};
+  CoreRequests to_core{[this] { return sight(); },
+                       [this](core::Input input) { submitted.push_back(std::move(input)); }};
+  HostRequests host_requests{to_core};
+  GuestRequests guest_requests{to_core};
+  HookRequests hook_requests{to_core};
+  ProtectionRequests protection{
+      to_core, hypervisor, inspections,
+      [this](const std::string& xml, const auto& answer) { check_disks(xml, answer); }};
+  PacemakerRequests resources{to_core, hypervisor, inspections};
+  KeyRequests key_requests{[this] { return sight(); }, {}};
+  QuorumRequests quorum_requests{to_core, {}};
 };
 
 }  // namespace wardom::daemon

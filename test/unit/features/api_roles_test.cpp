@@ -30,8 +30,7 @@ namespace {
 using control::Role;
 
 boost::json::object given_by(Role role, boost::json::object request) {
-  request[control::kCallerField] =
-      control::to_json({1000, std::string(control::to_text(role)) + "1", role});
+  request["caller"] = control::to_json({1000, std::string(control::to_text(role)) + "1", role});
   return request;
 }
 
@@ -182,14 +181,13 @@ TEST_CASE_METHOD(ApiFixture, "every_view_answers_once_whatever_its_fields_are") 
   hosts->run(sim::ms(5000));
   auto& host = *hosts->domain.hosts[0];
   hosts->protect_all_on(host);
-  CommandHandlers handlers{[this] { return sight(); }, [this] { return sight(); }, requests, desk,
-                           reports};
+  auto handlers = basic_handlers();
   LoneLink link;
   Relay relay(link, [&](const auto& request, const auto& answer) {
     dispatch(handlers, Socket::relay, request, answer);
   });
   GuestRouter router(handlers.sight, relay);
-  Migrations migrations(requests.to_core, relay, {}, storage.root + "/migrations");
+  Migrations migrations(to_core, relay, {}, storage.root + "/migrations");
   BalanceDesk balance(io, handlers.sight, migrations.finder, migrations.tracker);
   HistoryClient history(io, storage.root + "/no-socket");
   WhatIfDesk what_ifs(io, handlers.sight);
@@ -201,14 +199,7 @@ TEST_CASE_METHOD(ApiFixture, "every_view_answers_once_whatever_its_fields_are") 
       [](const auto& /*stop*/) -> Result<std::unique_ptr<site::CellSource>> {
         return std::unique_ptr<site::CellSource>(std::make_unique<site::GhostVolume>(2, 8));
       });
-  handlers.what_if = &what_ifs;
-  handlers.audit = &audit;
-  handlers.live = &live;
-  handlers.router = &router;
-  handlers.migrations = &migrations;
-  handlers.other_hosts = &relay;
-  handlers.history = &history;
-  handlers.balance = &balance;
+  handlers.add(what_ifs, audit, live, router, migrations.finder, relay, history, balance);
 
   const auto guest = host.loop->member().guests().at(0).entry.name;
   std::mt19937 random(1);  // NOLINT(cert-msc*): the same requests in every run
@@ -260,7 +251,7 @@ TEST_CASE_METHOD(ApiFixture, "the_watch_sees_changes_with_their_final_answer") {
   ask(given_by(Role::admin, {{"do", "status"}}));
   ask(given_by(Role::admin, {{"do", "arm"}}));
   CHECK(seen == std::vector<std::string>{"admin1@"});
-  requests.on_reply({std::get<core::OperatorAsk>(submitted.at(0)).request, true, kDone, ""});
+  to_core.on_reply({std::get<core::OperatorAsk>(submitted.at(0)).request, true, kDone, ""});
   // A step that another host asks for an operator's command.
   ask(given_by(Role::operator_, {{"do", "guest-release"}, {"from_host", "n2"}}), Socket::relay);
   CHECK(seen == std::vector<std::string>{"admin1@", "true", "operator1@n2", "false"});
@@ -273,13 +264,11 @@ TEST_CASE_METHOD(ApiFixture, "the_watch_sees_an_end_of_a_change_whose_handler_th
     return [&](const boost::json::value& answer) { seen.push_back(answer.at("exit")); };
   };
   CommandHandlers handlers{[]() -> Sight { throw std::runtime_error("planted"); },
-                           []() -> StatusContext { throw std::runtime_error("planted"); }, requests,
-                           desk, reports};
+                           []() -> StatusContext { throw std::runtime_error("planted"); }};
   LoneLink link;
   Relay relay(link, {});
   GuestRouter router(handlers.sight, relay);
-  handlers.router = &router;
-  handlers.watch = &watch;
+  handlers.add(router, watch);
   CHECK_THROWS(dispatch(handlers, Socket::control, {{"do", "guest-retry"}, {"guest", "g1"}},
                         [](const auto& /*reply*/) {}));
   CHECK(seen == std::vector<boost::json::value>{boost::json::value(1)});

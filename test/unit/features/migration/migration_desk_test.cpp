@@ -34,9 +34,8 @@ using Catch::Contains;
 template <class Part, class Typed>
 void serve_with(Part& part, void (Part::*method)(const Call<Typed>&), const json::object& line,
                 const control::Answer& answer) {
-  const auto request = mapping::read<typename Typed::Request>(line);
-  if (!request) return answer(api::error_reply(kUsage, request.error()));
-  (part.*method)({request.value(), line, answer});
+  if (const auto request = read_or_refuse<typename Typed::Request>(line, answer))
+    (part.*method)({*request, line, answer});
 }
 
 struct MigrationRig final : RelayLink {

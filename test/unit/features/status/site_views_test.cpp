@@ -114,9 +114,8 @@ struct ApplierFixture : LiveFixture {
   template <class Asked>
   void call(void (BalanceApplier::*method)(const Call<Asked>&), const json::object& line,
             const control::Answer& answer) {
-    const auto request = mapping::read<typename Asked::Request>(line);
-    if (!request) return answer(control::reply_error(kUsage, request.error().message));
-    (applier.*method)({request.value(), line, answer});
+    if (const auto request = read_or_refuse<typename Asked::Request>(line, answer))
+      (applier.*method)({*request, line, answer});
   }
   json::value apply(const json::array& moves) {
     json::value reply;

@@ -49,7 +49,8 @@ TEST_CASE_METHOD(ApiFixture, "what_if_is_worked_out_off_the_loop") {
   REQUIRE(guests.size() == 3);
   for (std::size_t i = 0; i < guests.size(); ++i) {
     CHECK(guests[i].at("name").as_string() == foreseen.at(i).seeker.name);
-    CHECK(guests[i].at("to") == Names(config, loop.member()).host(foreseen.at(i).place.target));
+    CHECK(guests[i].at("to") ==
+          mapping::write(Names(config, loop.member()).host_name(foreseen.at(i).place.target)));
   }
 }
 
