@@ -133,9 +133,8 @@ class Advice(PagesCase):
         self.assertLessEqual({(row["From"], row["To"]) for row in rows},
                              {("n1", "n2"), ("n1", "n3")})
         self.assertEqual(browser.script("return location.hash"), "#/whatif?fail=n1")
-        profile = self.cluster.status("n3")["profile"]
-        wait_s = profile["d_s"] + profile["after_lease_s"]
-        browser.wait_text(f"{wait_s:.1f} s plus the guests' start")
+        wait_s = self.cluster.status("n3")["profile"]["restart"]["lease_s"]
+        browser.wait_text(f"at least {wait_s:.1f} s plus the guests' start")
 
         for host in ("n2", "n3"):
             browser.click("checkbox", host)

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { curveOf, formatValue, summaryOf, type Point } from "../src/history/curve";
+import { curveOf, formatValue, summaryOf } from "../src/history/curve";
+import type { Point } from "../src/views/rows";
 
 const at = (...times: number[]) => times.map((time): Point => [time, 1, 2, 3, 1]);
 

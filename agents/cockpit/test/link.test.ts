@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { consoleUrl } from "../src/link/hosts";
-import { obstacle, type Identity } from "../src/link/session";
+import { obstacle } from "../src/link/session";
 import { Failure } from "../src/link/daemon";
 import { renewed, stampOf } from "../src/link/stamps";
 import { href } from "../src/router";
@@ -32,7 +32,7 @@ test("an unchanged answer stands for the last one", () => {
 });
 
 test("an action needs the role, and a daemon that answers", () => {
-  const identity: Identity = { user: "operator1", uid: 1000, role: "operator", host: "n1", domain: "d1", may: ["guest-set"] };
+  const identity = { user: "operator1", uid: 1000, role: "operator", host: "n1", domain: "d1", may: ["guest-set"] };
   assert.equal(obstacle({ identity }, "guest-set"), undefined);
   assert.match(obstacle({ identity }, "disarm") ?? "", /operator1 has the role operator/);
   assert.match(obstacle({ identity, lost: { failure: new Failure("silence", "") } }, "guest-set") ?? "", /does not answer/);

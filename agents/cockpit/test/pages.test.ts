@@ -34,7 +34,7 @@ test("migrations: progress stays within 0 and 100 %, and a switched guest cannot
 test("balance: the mode and the time windows do not keep a person from approving", () => {
   assert.deepEqual(["off", "window", "recovery"].map((by) => approvalObstacle({ held: { by, why: "held" } })), [undefined, undefined, "held"]);
   assert.deepEqual([[], [100], [122], [9000]].map(scaleEnd), [100, 100, 150, 400]);
-  const host = (name: string, why: string | null) => ({ name, why, before: null, after: null });
+  const host = (name: string, why: string | null) => ({ name, known: true, why, before: null, after: null });
   assert.deepEqual(leftOut([host("n1", "dead"), host("n2", null), host("n3", "dead")]), [{ why: "dead", hosts: ["n1", "n3"] }]);
 });
 

@@ -6,9 +6,9 @@ import type { Outage, Step, Timeline } from "../src/pages/recovery/types";
 import { downtimeText } from "../src/pages/recovery/words";
 
 const FIRST_SIGN = 1_000_000;
-const step = (t_ms: number, what: string, text = what): Step => ({ t_ms, on: "n2", what, text });
+const step = (t_ms: number, what: string, text = what): Step => ({ t_ms, on: "n2", what, detail: text, text });
 const outage = (name: string, to: string | null, down_ms: number | null, result: string): Outage =>
-  ({ name, to, down_ms, result, down_bound: "exact", down_since_ms: FIRST_SIGN, down_since: "" });
+  ({ name, from: "n1", to, down_ms, result, down_bound: "exact", down_since_ms: FIRST_SIGN, down_since: "" });
 const timeline = (steps: Step[], guests: Outage[]): Timeline =>
   ({ id: "1", host: "n1", cause: "", cause_text: "", proof: "power-off", first_sign: FIRST_SIGN, finished: true, steps, guests });
 

@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { withDoubts } from "../src/views/domain";
 import { conditionOf, entriesOf, search, sum, tally, type SiteDomain } from "../src/views/site";
 
 function domain(name: string, more: Partial<SiteDomain> = {}): SiteDomain {
   const problems = { critical: 0, warning: 0, note: 0 };
-  return { name, own: false, decider: null, guardian: null, armed: true, console: null, hosts: { total: 1, alive: 1 }, guests: {}, problems, ...more };
+  return { name, id: 1, lock_version: 1, own: false, decider: null, guardian: null, armed: true, console: null, hosts: { total: 1, alive: 1 }, guests: { total: 0 }, problems, ...more };
 }
 
 test("a search finds hosts and guests of all domains, the exact name first", () => {
@@ -34,12 +33,4 @@ test("a domain is ok only if that is known", () => {
     { hosts: { total: 2, "never-seen": 2 } },
   ].map((more) => conditionOf(domain("d", more)));
   assert.deepEqual(conditions, ["ok", "ok", "critical", "disarmed", "checking", "unknown"]);
-});
-
-test("a guest of a silent host is not shown as running", () => {
-  const { guests } = withDoubts({
-    hosts: [{ name: "n1", state: "alive" }, { name: "n2", state: "suspect" }],
-    guests: [{ owner: "n1", state: "running" }, { owner: "n2", state: "running" }, { owner: "n2", state: "stopped" }, { owner: null, state: "lost" }],
-  });
-  assert.deepEqual(guests.map(({ state }) => state), ["running", "unconfirmed", "stopped", "lost"]);
 });

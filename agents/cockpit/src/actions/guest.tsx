@@ -4,7 +4,7 @@ import { ActionButton, Confirm } from "../parts/action";
 import { CheckField, SelectField } from "../parts/fields";
 import { distinctName, type Domain, type Guest } from "../views/domain";
 import { MigrateDialog } from "./migrate";
-import { told, type Outcome } from "./outcome";
+import { told } from "./outcome";
 
 // As wardomctl's defaults.
 const START_MS = 300_000;
@@ -18,9 +18,9 @@ export const isOff = ({ state, wanted }: Guest) => state === "stopped" || (wante
 export const canStop = (guest: Guest) => !isOff(guest) || guest.wanted === "running";
 export const canMigrate = ({ state }: Guest) => ["running", "paused", "migrating"].includes(state);
 
-export const startRequest = ({ uuid }: Guest, on: string): Request => ({ do: "guest-power-on", guest: uuid, on, patience_ms: START_MS });
+export const startRequest = ({ uuid }: Guest, on: string): Request<"guest-power-on"> => ({ do: "guest-power-on", guest: uuid, on, patience_ms: START_MS });
 
-export function stopRequest({ uuid }: Guest, force: boolean): Request {
+export function stopRequest({ uuid }: Guest, force: boolean): Request<"guest-power-off"> {
   const shutdownMs = force ? 0 : SHUTDOWN_MS;
   return { do: "guest-power-off", guest: uuid, shutdown_ms: shutdownMs, patience_ms: shutdownMs + AFTER_SHUTDOWN_MS };
 }
@@ -29,8 +29,8 @@ function StartDialog({ guest, hosts, retry }: { guest: Guest; hosts: string[]; r
   const [on, setOn] = useState("");
   const verb = retry ? "Retry" : "Start";
   return (
-    <Confirm<Outcome> title={`${verb} ${guest.name}?`} confirm={verb} guest={guest} waitMs={START_MS} timeoutMs={START_MS + FOR_THE_ANSWER_MS}
-      action={{ ...startRequest(guest, on), ...(retry && { do: "guest-retry" }) }}
+    <Confirm title={`${verb} ${guest.name}?`} confirm={verb} guest={guest} waitMs={START_MS} timeoutMs={START_MS + FOR_THE_ANSWER_MS}
+      action={{ ...startRequest(guest, on), do: retry ? "guest-retry" : "guest-power-on" }}
       done={(outcome) => told(outcome.host ? `${guest.name} runs on ${outcome.host}` : `${guest.name} stays off`)(outcome)}>
       {retry
         ? <p>Its failures are forgotten, and it starts now. If an I/O error has paused it, it is killed first.</p>

@@ -8,7 +8,6 @@ import { StateLabel } from "../parts/state";
 import { View } from "../parts/view";
 import { formatDuration } from "../text/format";
 import { useDomain, type Host } from "../views/domain";
-import type { HostDetails } from "../views/interface";
 import { Placement, told } from "./outcome";
 import { useUnprotected } from "./protect";
 
@@ -46,8 +45,8 @@ function certainty({ name, state }: Host): string | undefined {
 
 // Asked once, so that the boot that is confirmed is the one that was shown.
 function ConfirmDead({ name }: { name: string }) {
-  const poll = usePoll<HostDetails>({ do: "host-show", host: name }, 0);
-  const incarnation = poll.data?.incarnation;
+  const poll = usePoll({ do: "host-show", host: name }, 0);
+  const incarnation = poll.data?.incarnation ?? undefined;
   const live = useDomain().data?.hosts.find((host) => host.name === name);
   return (
     <Confirm title={`Confirm that ${name} is dead?`} confirm="Confirm dead" isDanger typed={name} ready={Boolean(incarnation)}

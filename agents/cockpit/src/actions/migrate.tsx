@@ -1,4 +1,5 @@
 import { useState } from "react";
+import type { Reply, Request } from "../link/daemon";
 import { usePoll } from "../link/poll";
 import { Confirm } from "../parts/action";
 import { CheckField, SelectField } from "../parts/fields";
@@ -7,45 +8,19 @@ import { StateLabel } from "../parts/state";
 import { View } from "../parts/view";
 import { formatBytes, formatDuration } from "../text/format";
 import { useDomain, type Guest } from "../views/domain";
-import type { Finding } from "../views/problems";
+import type { MigrationDryRun } from "../views/interface";
 import { Findings, told } from "./outcome";
 
 // A dry run measures the guest's dirty rate and the link.
 const DRY_RUN_TIMEOUT_MS = 60_000;
 
-interface Plan {
-  from: string;
-  to: string | null;
-  why_to: string | null;
-  mode: string | null;
-  estimate_s: number | null;
-  estimate_unsure?: string | null;
-  throttle_percent: number | null;
-  max_pause_ms: number | null;
-  link: string | null;
-  encrypted: boolean | null;
-  bytes_per_second: number | null;
-  used_bytes: number | null;
-  disk_bytes: number | null;
-  copy_disks: string[];
-  refusals: Finding[];
-  excluded: Finding[];
-  remarks: Finding[];
-}
-
-/** The answer for a guest that has reached the chosen host meanwhile. */
-interface Arrived {
-  done: true;
-  to: string;
-}
-
-function estimateText(plan: Plan) {
+function estimateText(plan: MigrationDryRun) {
   if (plan.estimate_s === null) return "unknown: it would not converge";
   const doubt = plan.estimate_unsure ? `; unsure, since ${plan.estimate_unsure}` : "";
   return `about ${formatDuration(plan.estimate_s * 1000)}${doubt}`;
 }
 
-function DryRun({ plan }: { plan: Plan | Arrived }) {
+function DryRun({ plan }: { plan: Reply<"migration-request"> }) {
   if (!("refusals" in plan)) return <p>It is on {plan.to} already.</p>;
   return (
     <>
@@ -70,8 +45,8 @@ function DryRun({ plan }: { plan: Plan | Arrived }) {
 export function MigrateDialog({ guest, hosts }: { guest: Guest; hosts: string[] }) {
   const [to, setTo] = useState("");
   const [copy, setCopy] = useState(false);
-  const request = { do: "migration-request", guest: guest.uuid, copy_storage: copy, timeout_ms: "auto" };
-  const plan = usePoll<Plan | Arrived>({ ...request, to: to || null, dry_run: true }, 0, DRY_RUN_TIMEOUT_MS);
+  const request: Request<"migration-request"> = { do: "migration-request", guest: guest.uuid, copy_storage: copy, timeout_ms: "auto" };
+  const plan = usePoll({ ...request, to: to || null, dry_run: true }, 0, DRY_RUN_TIMEOUT_MS);
   const target = plan.data && "refusals" in plan.data ? plan.data.to : undefined;
   const owner = useDomain().data?.guests.find(({ uuid }) => uuid === guest.uuid)?.owner;
   const outdated = owner === undefined || owner === guest.owner ? undefined : `${guest.name} is no longer on ${guest.owner}.`;

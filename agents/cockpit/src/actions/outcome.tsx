@@ -5,15 +5,9 @@ import { Words } from "../parts/layout";
 import { StateLabel } from "../parts/state";
 import { DataTable, type Column } from "../parts/table";
 import { View } from "../parts/view";
-import type { Placement as Placed, WhatIf } from "../views/interface";
-import type { Finding } from "../views/problems";
+import type { GuestChanged, GuestFinding, Placement as Placed } from "../views/interface";
 
-export interface Outcome {
-  how?: string | null;
-  warning?: string | null;
-  admission?: Finding | null;
-  host?: string | null;
-}
+type Outcome = Pick<GuestChanged, "how" | "warning"> & { admission?: GuestFinding | null };
 
 /** `done`, with what wardomd adds. */
 export function told(done: string): (outcome: Outcome | null) => string {
@@ -23,7 +17,7 @@ export function told(done: string): (outcome: Outcome | null) => string {
   };
 }
 
-export function Findings({ findings, variant }: { findings: (Finding & { host?: string })[]; variant: "danger" | "warning" | "info" }) {
+export function Findings({ findings, variant }: { findings: GuestFinding[]; variant: "danger" | "warning" | "info" }) {
   return findings.map(({ why, fix }, index) => (
     <Alert key={index} isInline isPlain variant={variant} component="p" title={<Words text={why} />}>
       {fix && <Words text={fix} />}
@@ -39,7 +33,7 @@ const COLUMNS: Column<Placed>[] = [
 
 /** Where the guests of `host` would go without it. */
 export function Placement({ host }: { host: string }) {
-  const poll = usePoll<WhatIf>({ do: "whatif", fail: [host] }, 0);
+  const poll = usePoll({ do: "whatif", fail: [host] }, 0);
   return (
     <View poll={poll}>
       {({ guests, placed_by_pacemaker: others }) => (

@@ -7,7 +7,6 @@ import { Empty, View } from "../parts/view";
 import { compare } from "../text/rows";
 import { distinctName, type Domain } from "../views/domain";
 import type { UnprotectedGuests } from "../views/interface";
-import type { Finding } from "../views/problems";
 import { Findings, told } from "./outcome";
 
 // Other hosts are asked, and their libvirt.
@@ -30,7 +29,7 @@ function ProtectDialog({ hosts, preset }: { hosts: string[]; preset?: string }) 
   const guest = meant.length === 1 || preset === undefined ? meant[0] : undefined;
   const choices = guests.map((one): Choice => [one.uuid, distinctName(one, guests)]);
   const mayWaive = ["admin", "root"].includes(useSession().identity?.role ?? "");
-  const check = usePoll<{ refusals: Finding[]; remarks: Finding[] }>(guest ? { do: "guest-check", guest: guest.uuid, on } : null, 0, SEARCH_TIMEOUT_MS);
+  const check = usePoll(guest ? { do: "guest-check", guest: guest.uuid, on } : null, 0, SEARCH_TIMEOUT_MS);
   const anew = (set: (value: string) => void) => (value: string) => {
     set(value);
     setWaive([]);

@@ -13,9 +13,9 @@ const AT_ONCE = 4;
 
 interface Kind {
   verb: string;
-  command: string;
+  command: "guest-power-on" | "migration-request" | "guest-power-off";
   fits: (guest: Guest) => boolean;
-  request: (guest: Guest, host: string) => Request;
+  request: (guest: Guest, host: string) => Request<Kind["command"]>;
   effect: string;
   done: string;
   takesHost?: boolean;
@@ -28,7 +28,7 @@ const KINDS: Kind[] = [
   },
   {
     verb: "Migrate", command: "migration-request", fits: canMigrate, takesHost: true,
-    request: ({ uuid }, to) => ({ do: "migration-request", guest: uuid, to: to || null, timeout_ms: "auto", detach: true }),
+    request: ({ uuid }, to): Request<"migration-request"> => ({ do: "migration-request", guest: uuid, to: to || null, timeout_ms: "auto", detach: true }),
     effect: "They are queued, and keep running while their memory is copied.", done: "Queued the migration of",
   },
   {

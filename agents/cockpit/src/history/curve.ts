@@ -1,14 +1,9 @@
 // A series' points as `history` sends them (docs/internals/history.md), made ready to draw. Pure.
+import type { Reply } from "../link/daemon";
 import { formatBytes, formatMib, formatNumber, NONE } from "../text/format";
+import type { Point } from "../views/rows";
 
-export type Point = [seconds: number, min: number, mean: number, max: number, readings: number];
-
-export interface Points {
-  unit?: string;
-  step_ms?: number;
-  interval_ms?: number;
-  points?: Point[];
-}
+export type Points = Pick<Reply<"history">, "unit" | "step_ms" | "interval_ms" | "points">;
 
 export interface Curve {
   /** Seconds since 1970. In the other three, null stands in each gap. */
@@ -20,8 +15,8 @@ export interface Curve {
 }
 
 /** As in `wardomctl history`, a line does not bridge more than a step and one and a half readings. */
-export function curveOf({ points = [], step_ms = 0, interval_ms = 0 }: Points): Curve {
-  const bridged = (step_ms + 1.5 * interval_ms) / 1000;
+export function curveOf({ points = [], step_ms = 0, interval_ms }: Points): Curve {
+  const bridged = (step_ms + 1.5 * (interval_ms ?? 0)) / 1000;
   const curve: Curve = { times: [], min: [], mean: [], max: [], gaps: 0 };
   const add = (time: number, min: number | null, mean: number | null, max: number | null) => {
     curve.times.push(time);

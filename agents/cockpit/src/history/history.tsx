@@ -1,15 +1,16 @@
 // The section "History" of a host's or a guest's page.
 import { Alert, ExpandableSection, FormSelect, FormSelectOption, ToggleGroup, ToggleGroupItem } from "@patternfly/react-core";
 import { useMemo, useState } from "react";
-import { hostNow } from "../link/daemon";
-import { usePoll, type Poll } from "../link/poll";
+import { hostNow, type Arguments } from "../link/daemon";
+import { usePoll } from "../link/poll";
 import { Section, Words } from "../parts/layout";
 import { DataTable, type Column } from "../parts/table";
 import { Empty, View } from "../parts/view";
 import { count, formatTime } from "../text/format";
 import { compare } from "../text/rows";
+import type { Point } from "../views/rows";
 import { Chart } from "./chart";
-import { curveOf, formatValue, summaryOf, type Point, type Points } from "./curve";
+import { curveOf, formatValue, summaryOf, type Points } from "./curve";
 import "./history.css";
 
 const HOUR_MS = 3_600_000;
@@ -19,16 +20,9 @@ const EVERY_MS = 30_000;
 const TIMEOUT_MS = 12_000;
 const POINTS = 300;
 
-interface Listing {
-  series?: { name: string; unit: string }[];
-  more?: boolean;
-  troubles?: string[];
-  silent: { host: string; why: string }[];
-}
-
-function useHistory<T>(about: string, rangeMs: number, fields: object): Poll<T> {
-  // `range_ms` only tells the polls of two ranges apart.
-  return usePoll<T>({ do: "history", about, range_ms: rangeMs, ...fields }, EVERY_MS, TIMEOUT_MS, {
+function useHistory(about: string, rangeMs: number, fields: Arguments<"history">) {
+  // This period tells the polls of two ranges apart. Each request shifts it to end now.
+  return usePoll({ do: "history", about, since_ms: 0, until_ms: rangeMs, ...fields }, EVERY_MS, TIMEOUT_MS, {
     fields: () => ({ since_ms: hostNow() - rangeMs, until_ms: hostNow() }),
   });
 }
@@ -50,7 +44,7 @@ function Readings({ title, series, points, unit }: { title: string; series: stri
 
 function Drawn({ title, series, answer, rangeMs }: { title: string; series: string; answer: Points; rangeMs: number }) {
   const { curve, untilMs } = useMemo(() => ({ curve: curveOf(answer), untilMs: hostNow() }), [answer]);
-  const { points = [], unit = "" } = answer;
+  const [points, unit] = [answer.points ?? [], answer.unit ?? ""];
   const summary = summaryOf(points);
   if (!summary) return <Empty>No readings in this period.</Empty>;
   const figures = `minimum ${formatValue(summary.min, unit)}, mean ${formatValue(summary.mean, unit)}, maximum ${formatValue(summary.max, unit)}`
@@ -65,7 +59,7 @@ function Drawn({ title, series, answer, rangeMs }: { title: string; series: stri
 }
 
 function Series({ about, series, title, rangeMs }: { about: string; series: string; title: string; rangeMs: number }) {
-  const poll = useHistory<Points>(about, rangeMs, { show: "points", series, points: POINTS });
+  const poll = useHistory(about, rangeMs, { show: "points", series, points: POINTS });
   return (
     <div className="wd-series">
       <h3>{title}</h3>
@@ -78,7 +72,7 @@ function Series({ about, series, title, rangeMs }: { about: string; series: stri
 export function History({ about, usual }: { about: string; usual: [series: string, title: string][] }) {
   const [rangeMs, setRangeMs] = useState<number>(HOUR_MS);
   const [extra, setExtra] = useState("");
-  const listing = useHistory<Listing>(about, rangeMs, { show: "series" });
+  const listing = useHistory(about, rangeMs, { show: "series" });
   const ranges = (
     <ToggleGroup isCompact aria-label="Period" className="wd-periods">
       {RANGES.map(([text, ms]) => <ToggleGroupItem key={text} text={text} isSelected={ms === rangeMs} onChange={() => setRangeMs(ms)} />)}
@@ -87,11 +81,11 @@ export function History({ about, usual }: { about: string; usual: [series: strin
   return (
     <Section title="History" actions={ranges}>
       <View poll={listing}>
-        {({ series = [], silent, troubles = [], more }) => {
-          const names = series.map(({ name }) => name).sort(compare);
+        {({ series, silent, troubles, more }) => {
+          const names = Array.isArray(series) ? series.map(({ name }) => name).sort(compare) : [];
           const others = names.filter((name) => !usual.some(([one]) => one === name));
           const drawn = usual.filter(([name]) => names.includes(name));
-          const lacks = [...silent.map(({ host, why }) => `${host}: ${why}`), ...troubles];
+          const lacks = [...(silent ?? []).map(({ host, why }) => `${host}: ${why}`), ...(troubles ?? [])];
           return (
             <>
               {lacks.length > 0 && (

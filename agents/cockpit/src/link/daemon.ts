@@ -1,14 +1,18 @@
 // The only module that talks to wardomd: one JSON line each way on its control socket, through
 // Cockpit's bridge. The bridge runs as the logged-in user, or as root with administrative access.
+import type { Commands } from "../views/interface";
+import type { Rows } from "../views/rows";
 
 export const SOCKET = "/run/wardom/wardomd.sock";
 export const TIMEOUT_MS = 5000;
 const MAX_ANSWER_BYTES = 64 << 20;
 
-export interface Request {
-  do: string;
-  [field: string]: unknown;
-}
+export type Command = keyof Commands;
+export type Arguments<C extends Command> = Commands[C]["request"];
+export type Request<C extends Command> = { do: C } & Arguments<C>;
+// Only usePoll() sends stamps, and it replaces "unchanged" by the last answer.
+type Whole<C extends Command> = Exclude<Commands[C]["reply"], { unchanged: boolean }>;
+export type Reply<C extends Command> = C extends keyof Rows ? Omit<Whole<C>, keyof Rows[C]> & Rows[C] : Whole<C>;
 
 /**
  * Why a request has no result.
@@ -84,7 +88,7 @@ export function outlastSilence(outlast: boolean): void {
 }
 
 /** Resolves to the answer's `result`, or rejects with a Failure. */
-export async function ask<T>(request: Request, timeoutMs = TIMEOUT_MS): Promise<T> {
+export async function ask<C extends Command>(request: Request<C>, timeoutMs = TIMEOUT_MS): Promise<Reply<C>> {
   const line = await new Promise<string>((resolve, reject) => {
     const channel = cockpit.channel({ payload: "stream", unix: SOCKET, binary: true, superuser: "try" });
     const decoder = new TextDecoder();
@@ -112,5 +116,5 @@ export async function ask<T>(request: Request, timeoutMs = TIMEOUT_MS): Promise<
   const result = resultOf(line);
   const now = (result as { now_ms?: unknown } | null)?.now_ms;
   if (typeof now === "number") clockOffsetMs = now - Date.now();
-  return result as T;
+  return result as Reply<C>;
 }

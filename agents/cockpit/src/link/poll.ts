@@ -1,6 +1,6 @@
 import { useCallback, useEffect, useRef, useState } from "react";
 import { Store } from "../store";
-import { ask, asFailure, TIMEOUT_MS, type Failure, type Request } from "./daemon";
+import { ask, asFailure, TIMEOUT_MS, type Arguments, type Command, type Failure, type Reply, type Request } from "./daemon";
 import { isNotYet } from "./not-yet";
 import { checkLink, useSession } from "./session";
 import { renewed, stampOf } from "./stamps";
@@ -21,11 +21,11 @@ export function refreshAll(): void {
   changes.set(changes.get() + 1);
 }
 
-interface Pace<T> {
+interface Pace<C extends Command> {
   /** The wait after an answer, where it depends on that answer. */
-  waitMs?: (answer: T) => number;
+  waitMs?: (answer: Reply<C>) => number;
   /** Fields that differ each time, such as the end of a period. */
-  fields?: () => Record<string, unknown>;
+  fields?: () => Arguments<C>;
   /** It asks at once when this changes. */
   cue?: string;
 }
@@ -34,12 +34,12 @@ interface Pace<T> {
  * Asks `request`, and again `everyMs` after each answer; with `everyMs` 0 only once and on
  * refresh(). Pauses while the page is hidden or wardomd is gone. A null request asks nothing.
  */
-export function usePoll<T>(request: Request | null, everyMs: number, timeoutMs = TIMEOUT_MS, pace: Pace<T> = {}): Poll<T> {
+export function usePoll<C extends Command>(request: Request<C> | null, everyMs: number, timeoutMs = TIMEOUT_MS, pace: Pace<C> = {}): Poll<Reply<C>> {
   const key = request && JSON.stringify(request);
   const { lost, identity } = useSession();
   const gone = lost !== undefined;
   const role = identity?.role;
-  const [state, setState] = useState<{ key: string; held?: T; old?: boolean; error?: Failure }>();
+  const [state, setState] = useState<{ key: string; held?: Reply<C>; old?: boolean; error?: Failure }>();
   const askNow = useRef<() => void>(undefined);
   const latestPace = useRef(pace);
   useEffect(() => {
@@ -53,7 +53,7 @@ export function usePoll<T>(request: Request | null, everyMs: number, timeoutMs =
     let ended = false;
     let asking = false;
     let again = false;
-    let last: T | undefined;
+    let last: Reply<C> | undefined;
     let answeredMs = Date.now();
     let timer: ReturnType<typeof setTimeout> | undefined;
     const markOld = () => setState((shown) => (shown && !shown.old ? { ...shown, old: true } : shown));
@@ -69,9 +69,9 @@ export function usePoll<T>(request: Request | null, everyMs: number, timeoutMs =
       asking = true;
       let waitMs = everyMs;
       try {
-        const asked = { ...(JSON.parse(key) as Request), ...latestPace.current.fields?.(), ...stampOf(last) };
+        const asked = { ...(JSON.parse(key) as Request<C>), ...latestPace.current.fields?.(), ...stampOf(last) };
         const askedMs = Date.now();
-        const held = (last = renewed(last, await ask<T>(asked, timeoutMs)));
+        const held = (last = renewed(last, await ask<C>(asked, timeoutMs)));
         answeredMs = Date.now();
         // An answer that has lain in a buffer while the computer slept is asked for again.
         const slept = answeredMs - askedMs > timeoutMs;

@@ -1,19 +1,10 @@
 // Whether wardomd answers, and who it takes the user for. Asked again and again, since a host
 // that loses power closes no connection, and administrative access can be turned on at any time.
 import { Store, useStore } from "../store";
-import { ask, askAs, asFailure, outlastSilence, type Failure } from "./daemon";
+import type { Identity } from "../views/interface";
+import { ask, askAs, asFailure, outlastSilence, type Command, type Failure } from "./daemon";
 
 const EVERY_MS = 2000;
-
-export interface Identity {
-  user: string;
-  uid: number;
-  role: "none" | "viewer" | "operator" | "admin" | "root";
-  host: string;
-  domain: string;
-  /** The commands that the role allows. */
-  may: string[];
-}
 
 export interface Session {
   /** The last that was known; undefined before the first answer. */
@@ -32,7 +23,7 @@ export async function checkLink(): Promise<void> {
   if (asking) return;
   asking = true;
   try {
-    const next = { identity: await ask<Identity>({ do: "whoami" }) };
+    const next = { identity: await ask({ do: "whoami" }) };
     lastAnswerMs = Date.now();
     const { user } = next.identity;
     askAs(login === undefined || login === user ? user : `${login} as ${user}`);
@@ -61,7 +52,7 @@ export function useSession(): Session {
 }
 
 /** Why the user cannot ask for `command` now; undefined if they can. wardomd checks it again. */
-export function obstacle({ identity, lost }: Session, command: string): string | undefined {
+export function obstacle({ identity, lost }: Session, command: Command): string | undefined {
   if (lost || !identity) return "wardomd does not answer.";
   if (identity.may.includes(command)) return undefined;
   return `${identity.user} has the role ${identity.role}, which does not allow this. Ask for a higher role, or turn on administrative access.`;

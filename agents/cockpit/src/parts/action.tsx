@@ -4,7 +4,7 @@ import {
   Alert, Button, Form, FormGroup, Modal, ModalBody, ModalFooter, ModalHeader, TextInput, Tooltip, type ButtonProps,
 } from "@patternfly/react-core";
 import { useEffect, useRef, useState, type ReactNode } from "react";
-import { ask, asFailure, Failure, type Request } from "../link/daemon";
+import { ask, asFailure, Failure, type Command, type Reply, type Request } from "../link/daemon";
 import { untilReady, USUAL_WAIT_MS } from "../link/not-yet";
 import { refreshAll } from "../link/poll";
 import { obstacle, useSession } from "../link/session";
@@ -42,7 +42,7 @@ interface ButtonFacts {
   /** Its accessible name, where the text does not say what it acts on: "Stop g1". */
   name?: string;
   /** The command whose role it needs. */
-  command: string;
+  command: Command;
   /** A <Confirm>, or a component that renders one. */
   dialog: ReactNode;
   /** Another reason why it cannot be used now. */
@@ -74,7 +74,7 @@ export function ActionButton(facts: ButtonFacts) {
   );
 }
 
-interface ConfirmFacts<T> {
+interface ConfirmFacts<C extends Command, T> {
   /** The dialog's heading and accessible name: "Stop g1?" */
   title: string;
   /** The text of the button that confirms. */
@@ -84,12 +84,12 @@ interface ConfirmFacts<T> {
   /** The text of the button that declines, where "Cancel" would be ambiguous. */
   dismiss?: string;
   /** What is asked on confirmation; or a function that asks, for several requests. */
-  action: Request | (() => Promise<T>);
+  action: Request<C> | (() => Promise<T>);
   /** The notice of success. */
-  done: string | ((result: T) => string);
+  done: string | ((result: NoInfer<Reply<C> | T>) => string);
   /** What will happen, and any fields. */
   children: ReactNode;
-  onDone?: (result: T) => void;
+  onDone?: (result: NoInfer<Reply<C> | T>) => void;
   /** False while the fields are incomplete or the dry run is under way. */
   ready?: boolean;
   /** What has changed since the dialog opened, so that it no longer holds. */
@@ -107,7 +107,7 @@ function inDoubt(failure: Failure): Failure {
   return new Failure(failure.kind, `${failure.message} It is not known whether this was carried out; check before you repeat it.`);
 }
 
-export function Confirm<T = unknown>(props: ConfirmFacts<T>) {
+export function Confirm<C extends Command = never, T = never>(props: ConfirmFacts<C, T>) {
   const { title, confirm, action, done, children, onDone, ready = true, outdated, typed, isDanger, timeoutMs = ACTION_TIMEOUT_MS } = props;
   const { lost } = useSession();
   const [text, setText] = useState("");
@@ -128,7 +128,7 @@ export function Confirm<T = unknown>(props: ConfirmFacts<T>) {
     setError(undefined);
     setWaiting(undefined);
     try {
-      const result = await untilReady(typeof action === "function" ? action : () => ask<T>(action, timeoutMs), props.waitMs ?? USUAL_WAIT_MS, setWaiting);
+      const result = await untilReady<Reply<C> | T>(typeof action === "function" ? action : () => ask(action, timeoutMs), props.waitMs ?? USUAL_WAIT_MS, setWaiting);
       notify("success", typeof done === "string" ? done : done(result));
       if (shown.current) {
         closeDialog();

@@ -1,17 +1,12 @@
 import { TIMEOUT_MS } from "../link/daemon";
 import { usePoll } from "../link/poll";
 import { formatTime } from "../text/format";
+import type { WhyFact } from "../views/interface";
 import { Section, Words } from "./layout";
 import { DataTable, type Column } from "./table";
 import { View } from "./view";
 
-interface Fact {
-  at_ms: number;
-  on: string | null;
-  source: string;
-  what: string;
-}
-type Row = Fact & { index: number };
+type Row = WhyFact & { index: number };
 
 const COLUMNS: Column<Row>[] = [
   { title: "Time", value: (row) => formatTime(row.at_ms), order: (row) => row.index, render: (row) => <span className="wd-nowrap">{formatTime(row.at_ms)}<span className="wd-quiet">.{String(row.at_ms % 1000).padStart(3, "0")}</span></span> },
@@ -22,7 +17,7 @@ const COLUMNS: Column<Row>[] = [
 
 /** The facts that led to a host's or guest's state. Asked again at once when `state` changes. */
 export function Why({ about, state }: { about: string; state: string }) {
-  const poll = usePoll<{ chain: Fact[] }>({ do: "why", about }, 3000, TIMEOUT_MS, { cue: state });
+  const poll = usePoll({ do: "why", about }, 3000, TIMEOUT_MS, { cue: state });
   return (
     <Section title="Why">
       <View poll={poll}>

@@ -15,7 +15,7 @@ const OLD_AFTER_MS = 60_000;
 
 /** Polls the site, and says what limits the answer. */
 export function SiteView({ children }: { children: (site: Site) => ReactNode }) {
-  const poll = usePoll<Site>({ do: "site" }, EVERY_MS, TIMEOUT_MS, {
+  const poll = usePoll({ do: "site" }, EVERY_MS, TIMEOUT_MS, {
     waitMs: ({ state }) => (state === "reading" ? WHILE_READING_MS : EVERY_MS),
   });
   const { hosts, domains } = poll.data ?? {};

@@ -1,36 +1,13 @@
 // The request `site` (docs/internals/console-views.md), and what is computed from it.
+import type { Reply } from "../link/daemon";
 import { filterRows } from "../text/rows";
-import type { Problem, Severity } from "./problems";
+import type { SiteDomain } from "./interface";
 
 /** `total`, and a number for each state that occurs. */
 export type Counts = Partial<Record<string, number>>;
 
-export interface SiteDomain {
-  name: string;
-  own: boolean;
-  decider: string | null;
-  guardian: string | null;
-  armed: boolean;
-  console: { host: string; address: string } | null;
-  hosts: Counts;
-  guests: Counts;
-  problems: Record<Severity, number>;
-}
-
-export interface Site {
-  cluster: string;
-  self: string;
-  domain: string;
-  state: "reading" | "current" | "unreadable";
-  error: string | null;
-  age_ms: number | null;
-  hold: boolean;
-  domains: SiteDomain[];
-  hosts: [name: string, domain: number, state: string, guests: number, address: string][];
-  guests: [name: string, host: number, state: string][];
-  problems: Problem[];
-  problems_omitted: number;
-}
+export type { SiteDomain };
+export type Site = Reply<"site">;
 
 /** A host or a guest. */
 export interface Entry {

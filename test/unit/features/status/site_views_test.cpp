@@ -177,6 +177,40 @@ TEST_CASE_METHOD(LiveFixture, "a_dead_host_comes_first_and_its_guests_move") {
   CHECK(after.at("problems").at(0).at("hosts") == json::array{"n2"});
 }
 
+TEST_CASE_METHOD(LiveFixture, "nobody_confirms_the_running_guests_of_a_silent_host") {
+  hosts.domain.admin_shutdown(hosts.domain.guests[1]);
+  const auto before = domain_after(sim::ms(5000)).at("guests");
+  CHECK(before.at(1).at("state") == "stopped");
+  for (const auto& guest : before.as_array()) CHECK(!guest.as_object().contains("condition"));
+  const auto check_once_host_is = [&](const char* state) {
+    auto view = domain_after(sim::ms(500));
+    for (int i = 0; i < 60 && view.at("hosts").at(1).at("state") != state; ++i)
+      view = domain_after(sim::ms(500));
+    REQUIRE(view.at("hosts").at(1).at("state") == state);
+    CHECK(view.at("guests").at(0).at("condition") == "unconfirmed");
+    CHECK(view.at("guests").at(1) == before.at(1));
+  };
+  hosts.domain.kill_daemon(*hosts.domain.hosts[1]);
+  check_once_host_is("daemon-down");
+  hosts.domain.power_off(*hosts.domain.hosts[1], /*pull=*/true, {});
+  check_once_host_is("suspect");
+}
+
+TEST_CASE_METHOD(LiveFixture, "a_guest_that_is_off_and_should_run_is_down") {
+  hosts.domain.power_off(*hosts.domain.hosts[1], false, {});
+  hosts.run(sim::ms(60000));
+  auto& n1 = *hosts.domain.hosts[0];
+  const auto id = hosts.domain.guests[0].id;
+  hosts.domain.stop_qemu(n1, id, port::StopCause::crashed);
+  // No further, or it is restarted.
+  hosts.domain.clock.run(hosts.domain.clock.now() + sim::ms(1000), [&] {
+    return n1.loop->member().seen_here(id)->running == core::Running::no;
+  });
+  const auto guest = ask(&LiveViews::domain).at("guests").at(0);
+  CHECK(guest.at("state") == "stopped");
+  CHECK(guest.at("condition") == "down");
+}
+
 TEST_CASE_METHOD(LiveFixture, "the_site_shows_nothing_old_once_it_cannot_be_read") {
   const auto site = site_once("current");
   CHECK(site.at("hosts").as_array().size() == 8);

@@ -30,10 +30,10 @@ function TaskButton({ label, failure, task }: { label: string; failure: string; 
 }
 
 /** A long download exceeds a user's rate, and then waits as wardomd asks. */
-async function askAtAllowedRate<T>(request: Request): Promise<T> {
+async function askAtAllowedRate(request: Request<"audit">): Promise<EntryPage> {
   for (let tries = 1; ; tries++) {
     try {
-      return await ask<T>(request, READ_TIMEOUT_MS);
+      return await ask(request, READ_TIMEOUT_MS);
     } catch (thrown) {
       const { refused, answer } = asFailure(thrown);
       if (refused !== "rate" || tries === MOST_TRIES) throw thrown;
@@ -44,7 +44,7 @@ async function askAtAllowedRate<T>(request: Request): Promise<T> {
 
 async function download(filters: Filters): Promise<void> {
   const askPage = (limit: number, cursor: string | null) =>
-    askAtAllowedRate<EntryPage>({ do: "audit", ...argumentsOf(filters), limit, cursor: cursor ?? undefined });
+    askAtAllowedRate({ do: "audit", ...argumentsOf(filters), limit, cursor: cursor ?? undefined });
   const { entries, next, behind } = await readEntries(askPage, MOST_DOWNLOADED);
   downloadCsv("audit.csv", [[...CSV_KEYS], ...entries.map((entry) => CSV_KEYS.map((key) => entry[key]))]);
   const number = count(entries.length, "entry", "entries");
@@ -59,7 +59,7 @@ export function AuditPage() {
   const [verified, setVerified] = useState<{ result: Verification; atMs: number }>();
   const verify = async () => {
     setVerified(undefined);
-    const result = await ask<Verification>({ do: "audit-verify" }, VERIFY_TIMEOUT_MS);
+    const result = await ask({ do: "audit-verify" }, VERIFY_TIMEOUT_MS);
     setVerified({ result, atMs: Date.now() });
   };
   const actions = (

@@ -8,7 +8,7 @@ import { DataTable, type Column } from "../../parts/table";
 import { Loading, View } from "../../parts/view";
 import { formatTime, NONE } from "../../text/format";
 import { useDomain } from "../../views/domain";
-import { argumentsOf, FILTERS, type Entry, type EntryPage, type Filters } from "./entries";
+import { argumentsOf, FILTERS, type Entry, type Filters } from "./entries";
 import { FilterForm } from "./filters";
 
 const PER_PAGE = 50;
@@ -45,7 +45,7 @@ export function Trail({ filters, onApply }: { filters: Filters; onApply: (filter
   if (paging.asked !== asked) setPaging({ asked, cursors: [], skipTo: undefined });
   const { cursors, skipTo } = paging.asked === asked ? paging : { cursors: [], skipTo: undefined };
   const cursor = skipTo ?? cursors.at(-1);
-  const poll = usePoll<EntryPage>({ do: "audit", ...argumentsOf(filters), limit: PER_PAGE, cursor }, cursor ? 0 : 5000, READ_TIMEOUT_MS);
+  const poll = usePoll({ do: "audit", ...argumentsOf(filters), limit: PER_PAGE, cursor }, cursor ? 0 : 5000, READ_TIMEOUT_MS);
   const { next, behind = [] } = poll.data ?? {};
 
   // One request scans a bounded part of the trail, which may hold no match.

@@ -8,6 +8,7 @@ import { View } from "../../parts/view";
 import { go, useRoute } from "../../router";
 import { formatDuration } from "../../text/format";
 import { useDomain } from "../../views/domain";
+import type { BalancePlanRequest } from "../../views/interface";
 import { phaseOf } from "../migrations/migration";
 import { IDLE_MS, migrationCue } from "../migrations/pace";
 import { COLUMNS, GATHER_TIMEOUT_MS, SilentHosts } from "../migrations/parts";
@@ -83,14 +84,14 @@ function History({ status }: { status: BalanceStatus }) {
 
 export function BalancePage() {
   const route = useRoute();
-  const asked = { goal: route.option("goal"), eagerness: route.option("eagerness") };
-  const options = { goal: asked.goal, eagerness: asked.eagerness && Number(asked.eagerness) };
-  const status = usePoll<BalanceStatus>({ do: "balance-status" }, IDLE_MS, GATHER_TIMEOUT_MS,
+  const asked = { goal: GOALS.find(([goal]) => goal === route.option("goal"))?.[0], eagerness: route.option("eagerness") };
+  const options: BalancePlanRequest = { goal: asked.goal, eagerness: asked.eagerness ? Number(asked.eagerness) : undefined };
+  const status = usePoll({ do: "balance-status" }, IDLE_MS, GATHER_TIMEOUT_MS,
     { cue: migrationCue(useDomain().held), waitMs: (now) => (isMigrating(now) ? 1000 : IDLE_MS) });
   const state = status.data;
   // A plan counts a migrating guest at its source, and would propose it again.
   const busy = status.held !== undefined && isMigrating(status.held);
-  const plan = usePoll<Plan>(busy ? null : { do: "balance-plan", ...options }, 10_000, PLAN_TIMEOUT_MS,
+  const plan = usePoll(busy ? null : { do: "balance-plan", ...options }, 10_000, PLAN_TIMEOUT_MS,
     { cue: `${state?.held?.by} ${state?.moved[0]?.id}` });
 
   const shown = plan.data;

@@ -6,6 +6,7 @@ import { GuestLink, HostLink } from "../../parts/links";
 import { StateLabel } from "../../parts/state";
 import { DataTable, type Column } from "../../parts/table";
 import { count, formatDuration, formatNumber, formatTime } from "../../text/format";
+import type { BalancePlanRequest } from "../../views/interface";
 import { phaseOf, type Migration } from "../migrations/migration";
 import { MigrationProgress } from "../migrations/parts";
 import type { AppliedMove, Applying, Move, Plan, Route } from "./plan";
@@ -31,7 +32,7 @@ export function Moves({ label, moves, empty = "" }: { label: string; moves: Move
 }
 
 /** `options` are those with which the plan was made. */
-export function Approval({ plan, options }: { plan: Plan; options: object }) {
+export function Approval({ plan, options }: { plan: Plan; options: BalancePlanRequest }) {
   const { moves, held } = plan;
   const outsideWindows = held?.by === "window";
   return (

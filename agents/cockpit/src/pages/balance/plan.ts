@@ -1,73 +1,12 @@
 // The results of `balance-plan` and `balance-status`, and what the page derives from them.
 
-import type { Migration, SilentHost } from "../migrations/migration";
+import type { BalanceHost as PlannedHost, BalanceMove as Move, BalanceStatus } from "../../views/interface";
 
-export interface Route {
-  guest: string;
-  uuid: string;
-  from: string;
-  to: string;
-}
+export type { PlannedHost, Move, BalanceStatus };
+export type { AppliedMove, AppliedPlan as Applying, BalanceLoad as Load, BalancePlan as Plan } from "../../views/interface";
+export type Route = Pick<Move, "guest" | "uuid" | "from" | "to">;
 
-export interface Move extends Route {
-  reason: string;
-  why: string;
-  gain_cpu_s: number;
-  cost_cpu_s: number;
-  time_ms: number;
-}
-
-export interface AppliedMove extends Route {
-  state: "waiting" | "migrating" | "done" | "failed" | "unknown" | "skipped";
-  why: string | null;
-}
-
-export interface Load {
-  /** What is asked of the host; it may exceed 100. */
-  cpu_percent: number;
-  memory_percent: number;
-}
-
-export interface PlannedHost {
-  name: string;
-  /** Why it takes no part; it then has no loads. */
-  why: string | null;
-  before: Load | null;
-  after: Load | null;
-}
-
-interface Mode {
-  mode: string;
-  in_force: boolean;
-  kept_from_acting_by: string | null;
-  goal: string;
-  eagerness: number;
-  interval_ms: number;
-  held: { by: string; why: string } | null;
-  /** What Wardom is migrating by itself. */
-  round: Move[];
-}
-
-export interface Plan extends Mode {
-  moves: Move[];
-  conflicts: { guests: string[]; what: string }[];
-  hosts: PlannedHost[];
-}
-
-export interface Applying {
-  by: string;
-  since_ms: number;
-  finished: boolean;
-  moves: AppliedMove[];
-}
-
-export interface BalanceStatus extends Mode {
-  applying: Applying | null;
-  moved: Migration[];
-  silent: SilentHost[];
-}
-
-export function modeText({ mode, in_force, kept_from_acting_by }: Pick<Mode, "mode" | "in_force" | "kept_from_acting_by">): string {
+export function modeText({ mode, in_force, kept_from_acting_by }: Pick<BalanceStatus, "mode" | "in_force" | "kept_from_acting_by">): string {
   if (in_force) return `${mode}: Wardom migrates guests by itself`;
   if (kept_from_acting_by !== null) return `${mode}, but only advice, because ${kept_from_acting_by} has another mode`;
   return mode === "act" ? "act, but only advice so far" : `${mode}: guests migrate only when a plan is approved`;

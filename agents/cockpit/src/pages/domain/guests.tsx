@@ -14,7 +14,7 @@ export function Whereabouts({ guest, domain }: { guest: Guest; domain: Domain })
   return (
     <span className="wd-inline">
       {guest.owner ? <HostLink name={guest.owner} /> : "none"}
-      {migration && <a href={href("migrations")}><StateLabel state={`migrating to ${migration.to}`} tone="busy" /></a>}
+      {migration && <a href={href("migrations")}><StateLabel state={`migrating to ${migration.to ?? "another host"}`} tone="busy" /></a>}
     </span>
   );
 }

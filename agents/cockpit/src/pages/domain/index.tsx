@@ -31,7 +31,7 @@ function Conditions({ domain: { disarmed, hold, split_groups: groups, recovery }
         </Alert>
       )}
       {recovery && !recovery.finished && (
-        <Alert isInline variant="warning" component="p" title={`The recovery of ${recovery.host} is under way`}>
+        <Alert isInline variant="warning" component="p" title={`The recovery of ${recovery.host ?? "a host"} is under way`}>
           <a href={href("recovery", { id: recovery.id })}>Follow its timeline</a>
         </Alert>
       )}

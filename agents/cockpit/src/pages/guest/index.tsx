@@ -12,7 +12,6 @@ import { Empty, View } from "../../parts/view";
 import { Why } from "../../parts/why";
 import { href, useRoute } from "../../router";
 import { count, formatMib, formatTime } from "../../text/format";
-import type { GuestDetails } from "../../views/interface";
 import { useDomain, type Domain, type Guest } from "../../views/domain";
 import { Whereabouts } from "../domain/guests";
 import { HereOrElsewhere } from "../site/elsewhere";
@@ -21,7 +20,7 @@ import { EditRulesButton, RuleFacts } from "./rules";
 const SERIES: [string, string][] = [["cpu", "CPU used"], ["memory", "Memory used"], ["disk", "Disk traffic"], ["network", "Network traffic"]];
 
 function Details({ guest, domain }: { guest: Guest; domain: Domain }) {
-  const poll = usePoll<GuestDetails>({ do: "guest-show", guest: guest.uuid }, 3000, TIMEOUT_MS, { cue: `${guest.state} ${guest.owner}` });
+  const poll = usePoll({ do: "guest-show", guest: guest.uuid }, 3000, TIMEOUT_MS, { cue: `${guest.state} ${guest.owner}` });
   const details = poll.data;
   return (
     <div className="wd-columns">

@@ -1,6 +1,6 @@
 import { ExpandableSection } from "@patternfly/react-core";
 import { useMemo, useState } from "react";
-import { told, type Outcome } from "../../actions/outcome";
+import { told } from "../../actions/outcome";
 import { ask } from "../../link/daemon";
 import { ACTION_TIMEOUT_MS, ActionButton, Confirm } from "../../parts/action";
 import { CheckField, NamesField, SelectField, TextField, type Choice } from "../../parts/fields";
@@ -44,12 +44,12 @@ function RulesDialog({ guest, domain }: { guest: GuestDetails; domain: Domain })
   };
   const name = distinctName(guest, domain.guests);
   const save = async () => {
-    const conflicts = conflictsOf(before, form, formOf((await ask<GuestDetails>({ do: "guest-show", guest: guest.uuid })).settings));
+    const conflicts = conflictsOf(before, form, formOf((await ask({ do: "guest-show", guest: guest.uuid })).settings));
     if (conflicts.length > 0) {
       const news = conflicts.map(({ rule, to }) => `${titleOf(rule)} is now ${ruleText(to)}`).join("; ");
       throw new Error(`Nothing is saved, because the rules have changed meanwhile: ${news}. Close this and edit them again.`);
     }
-    return ask<Outcome>({ do: "guest-set", guest: guest.uuid, ...Object.fromEntries(changes.map(({ rule, to }) => [rule, to])) }, ACTION_TIMEOUT_MS);
+    return ask({ do: "guest-set", guest: guest.uuid, ...Object.fromEntries(changes.map(({ rule, to }) => [rule, to])) }, ACTION_TIMEOUT_MS);
   };
   const field = (rule: Rule) => {
     const [setting, value] = [SETTINGS[rule], form[rule]];

@@ -1,55 +1,9 @@
 // The result of `health`, and what the page derives from it.
 
-export interface Finding {
-  component: string;
-  part: string;
-  basis: string;
-  calls_for: string;
-  what: string;
-  /** From 0 to 1. */
-  risk: number | null;
-  within_s: number | null;
-  latched: boolean;
-  since_ms: number | null;
-}
+import type { HealthFinding as Finding, HealthOfHost as HostHealth } from "../../views/interface";
 
-export interface Source {
-  name: string;
-  state: string;
-  why: string;
-  parts: number;
-  failures: number;
-}
-
-export interface HostHealth {
-  name: string;
-  /** What remains of `reported` after the brakes. */
-  state: string;
-  /** What the host's own findings call for. */
-  reported: string;
-  in_force: boolean;
-  latched: boolean;
-  probation: boolean;
-  sheds: boolean;
-  why: string | null;
-  brake: string | null;
-  /** null: the host does not report. */
-  collector: "running" | "silent" | "absent" | null;
-  findings: Finding[];
-  findings_omitted: number;
-  /** Where its guests would go, if its evacuation is only advice. */
-  plan: { guest: string; to: string | null }[];
-  /** Only if the request named this host, and it answered. */
-  sources?: Source[];
-}
-
-export interface Health {
-  mode: string;
-  armed: boolean;
-  now_ms: number;
-  hosts: HostHealth[];
-  shared: { component: string; hosts: string[]; what: string }[];
-}
+export type { Finding, HostHealth };
+export type { Health, HealthSourceState as Source } from "../../views/interface";
 
 const GRAVITY = ["healthy", "unknown", "watch", "quarantined", "evacuating"];
 

@@ -83,7 +83,7 @@ function Report({ health, single }: { health: Health; single: boolean }) {
 
 export function HealthPage() {
   const host = useRoute().option("name") || undefined;
-  const health = usePoll<Health>({ do: "health", host }, 2000);
+  const health = usePoll({ do: "health", host }, 2000);
   return (
     <Page title={host ? `Health of ${host}` : "Health"} actions={host && <a href={href("health")}>All hosts</a>}>
       <View poll={health}>{(result) => <Report health={result} single={host !== undefined} />}</View>

@@ -10,7 +10,6 @@ import { Empty, View } from "../../parts/view";
 import { Why } from "../../parts/why";
 import { href } from "../../router";
 import { count, formatDuration, formatMib, formatTime } from "../../text/format";
-import type { HostDetails } from "../../views/interface";
 import { useDomain, type Domain, type Host } from "../../views/domain";
 import { GuestTable } from "../domain/guests";
 import { Health } from "../domain/hosts";
@@ -23,7 +22,7 @@ const SERIES: [string, string][] = [
 
 function Overview({ host, domain }: { host: Host; domain: Domain }) {
   const { name, state, load, maintenance } = host;
-  const { data: details } = usePoll<HostDetails>({ do: "host-show", host: name }, 3000, TIMEOUT_MS, { cue: `${state} ${host.guests}` });
+  const { data: details } = usePoll({ do: "host-show", host: name }, 3000, TIMEOUT_MS, { cue: `${state} ${host.guests}` });
   const leaving = details?.maintenance?.leaving ?? [];
   const heard = state === "alive" || state === "maintenance";
   return (

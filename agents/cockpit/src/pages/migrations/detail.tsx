@@ -6,7 +6,7 @@ import { View } from "../../parts/view";
 import { href } from "../../router";
 import { formatBytes, formatDuration, formatTime } from "../../text/format";
 import { useDomain } from "../../views/domain";
-import { initiator, phaseOf, type Attempt, type Migration, type SilentHost } from "./migration";
+import { initiator, phaseOf, type Attempt, type Migration } from "./migration";
 import { IDLE_MS, migrationCue, waitAfter } from "./pace";
 import { CancelButton, GATHER_TIMEOUT_MS, MigrationProgress, MigrationState, SilentHosts } from "./parts";
 
@@ -57,7 +57,7 @@ function Figures({ migration }: { migration: Migration }) {
 }
 
 export function MigrationDetail({ id }: { id: string }) {
-  const poll = usePoll<Migration & { silent: SilentHost[] }>({ do: "migration-show", about: id }, IDLE_MS, GATHER_TIMEOUT_MS,
+  const poll = usePoll({ do: "migration-show", about: id }, IDLE_MS, GATHER_TIMEOUT_MS,
     { cue: migrationCue(useDomain().held), waitMs: (one) => waitAfter([one]) });
   const shown = poll.data;
   const underWay = shown !== undefined && phaseOf(shown) !== "ended";

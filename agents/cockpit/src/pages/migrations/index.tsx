@@ -36,9 +36,9 @@ function Current({ list }: { list: MigrationList }) {
 
 // The long list is asked for when the short one has changed.
 function Lists({ all }: { all: boolean }) {
-  const current = usePoll<MigrationList>({ do: "migration-list", last: 1 }, IDLE_MS, GATHER_TIMEOUT_MS,
+  const current = usePoll({ do: "migration-list", last: 1 }, IDLE_MS, GATHER_TIMEOUT_MS,
     { cue: migrationCue(useDomain().held), waitMs: ({ migrations }) => waitAfter(migrations) });
-  const recent = usePoll<MigrationList>({ do: "migration-list", last: all ? ALL_KEPT : RECENT }, 60_000, 3 * GATHER_TIMEOUT_MS,
+  const recent = usePoll({ do: "migration-list", last: all ? ALL_KEPT : RECENT }, 60_000, 3 * GATHER_TIMEOUT_MS,
     { cue: current.data?.migrations.map(({ id, ended_at_ms }) => `${id} ${ended_at_ms}`).join() });
   return (
     <Page title="Migrations">

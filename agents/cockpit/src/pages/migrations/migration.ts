@@ -1,64 +1,10 @@
 // The results of `migration-list` and `migration-show`.
 
 import { formatBytes, formatDuration } from "../../text/format";
+import type { Migration, MigrationProgress as Progress } from "../../views/interface";
 
-export interface Progress {
-  elapsed_ms: number;
-  total_bytes: number;
-  sent_bytes: number;
-  remaining_bytes: number;
-  bytes_per_second: number;
-  dirty_bytes_per_second: number;
-  pass: number;
-  throttle_percent: number;
-  left_ms: number | null;
-  stalled: boolean;
-  action: string | null;
-}
-
-export interface Attempt {
-  to: string | null;
-  mode: string;
-  began_at_ms: number;
-  why: string | null;
-}
-
-export interface Migration {
-  id: string;
-  guest: string;
-  uuid: string;
-  by: string | null;
-  cause: string;
-  reason: string | null;
-  state: string;
-  why: string | null;
-  from: string;
-  to: string | null;
-  mode: string | null;
-  asked_at_ms: number;
-  ended_at_ms: number | null;
-  total_ms: number | null;
-  waited_ms: number | null;
-  pause_ms: number | null;
-  pause_error_ms: number | null;
-  downtime_ms: number | null;
-  bytes: number | null;
-  passes: number | null;
-  encrypted: boolean | null;
-  verified: boolean | null;
-  attempts: Attempt[];
-  progress: Progress | null;
-}
-
-export interface SilentHost {
-  host: string;
-  why: string;
-}
-
-export interface MigrationList {
-  migrations: Migration[];
-  silent: SilentHost[];
-}
+export type { Migration };
+export type { HistoryMigrationAttempt as Attempt, MigrationList, SilentHost } from "../../views/interface";
 
 export function phaseOf({ state }: Pick<Migration, "state">): "queued" | "active" | "ended" {
   if (state === "checking" || state === "queued") return "queued";

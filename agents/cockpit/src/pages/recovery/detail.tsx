@@ -9,7 +9,7 @@ import { DataTable, type Column } from "../../parts/table";
 import { View } from "../../parts/view";
 import { count, formatDuration, formatTime } from "../../text/format";
 import { Picture } from "./picture";
-import type { Outage, RecoverySummary, Step, Timeline } from "./types";
+import type { Outage, Step, Timeline } from "./types";
 import { boundedText, downtimeText, offsetText, proofText } from "./words";
 
 const STEP_COLUMNS: Column<Step & { index: number }>[] = [
@@ -33,7 +33,7 @@ const GUEST_COLUMNS: Column<Outage & { index: number }>[] = [
 
 const numbered = <T,>(rows: T[]) => rows.map((row, index) => ({ ...row, index }));
 
-export function RecoveryState({ recovery }: { recovery: RecoverySummary }) {
+export function RecoveryState({ recovery }: { recovery: Pick<Timeline, "finished"> }) {
   return recovery.finished ? <StateLabel state="finished" /> : <StateLabel state="under way" tone="busy" />;
 }
 
@@ -62,7 +62,7 @@ function Summary({ timeline }: { timeline: Timeline }) {
 
 /** `cue` changes whenever the newest recovery has grown. */
 export function RecoveryDetail({ id, cue }: { id: string; cue: string | undefined }) {
-  const poll = usePoll<Timeline>({ do: "timeline", id }, 10_000, TIMEOUT_MS, { cue, waitMs: ({ finished }) => (finished ? 10_000 : 1000) });
+  const poll = usePoll({ do: "timeline", id }, 10_000, TIMEOUT_MS, { cue, waitMs: ({ finished }) => (finished ? 10_000 : 1000) });
   const [asTable, setAsTable] = useState(false);
   const switches = (
     <ToggleGroup isCompact aria-label="Form of the timeline">

@@ -40,7 +40,7 @@ function columns(shown: string | undefined): Column<ListedRecovery>[] {
 export function RecoveryPage() {
   const domain = useDomain().data;
   const cue = JSON.stringify(domain?.recovery);
-  const list = usePoll<ListedRecovery[]>({ do: "timeline-list" }, 10_000, TIMEOUT_MS, { cue });
+  const list = usePoll({ do: "timeline-list" }, 10_000, TIMEOUT_MS, { cue });
   const id = useRoute().option("id") ?? list.held?.at(-1)?.id;
   const suspects = domain?.hosts.filter(({ state }) => state === "suspect").map(({ name }) => name) ?? [];
   return (

@@ -4,17 +4,7 @@ import { GuestLinks } from "../../parts/links";
 import { StateLabel } from "../../parts/state";
 import { DataTable, type Column } from "../../parts/table";
 import { View } from "../../parts/view";
-
-/** A row of `guest-rules`. */
-interface Rule {
-  kind: string;
-  name: string;
-  soft: boolean;
-  apart_by: string | null;
-  guests: { name: string; host: string | null }[];
-  broken: boolean;
-  why: string | null;
-}
+import type { PlacementRule as Rule } from "../../views/interface";
 
 const namesOf = (rule: Rule) => rule.guests.map(({ name }) => name);
 const kindOf = ({ kind, soft, apart_by: by }: Rule) => `${kind}${by ? ` by ${by}` : ""}${soft ? ", if possible" : ""}`;
@@ -33,7 +23,7 @@ const COLUMNS: Column<Rule>[] = [
 ];
 
 export function RulesPage() {
-  const poll = usePoll<Rule[]>({ do: "guest-rules" }, 2000);
+  const poll = usePoll({ do: "guest-rules" }, 2000);
   return (
     <Page title="Rules">
       <View poll={poll}>

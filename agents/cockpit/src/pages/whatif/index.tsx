@@ -91,7 +91,7 @@ export function WhatIfPage() {
   // One option with commas, because Cockpit 287 garbles an option that is given three times.
   const chosen = [...new Set(useRoute().options("fail").join().split(",").filter(Boolean))];
   const choose = (hosts: string[]) => go("whatif", { fail: hosts.join() || undefined }, true);
-  const outcome = usePoll<WhatIf>(chosen.length > 0 ? { do: "whatif", fail: chosen } : null, 10_000, 15_000);
+  const outcome = usePoll(chosen.length > 0 ? { do: "whatif", fail: chosen } : null, 10_000, 15_000);
   const unread = domain.data?.hosts.filter(({ name, power }) => power === null && chosen.includes(name)).map(({ name }) => name) ?? [];
   return (
     <Page title="What if">
