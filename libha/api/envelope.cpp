@@ -5,7 +5,12 @@
 namespace wardom::api {
 
 Envelope envelope_of(const boost::json::object& line) {
-  return mapping::read<Envelope>(line).value();
+  // The rest of the request may be large, and is not copied.
+  static const auto kFields = mapping::Keys<Envelope>().take();
+  boost::json::object keys;
+  for (const auto& field : kFields)
+    if (const auto* value = line.if_contains(field.key)) keys[field.key] = *value;
+  return mapping::read<Envelope>(std::move(keys)).value();
 }
 
 boost::json::object with_envelope(boost::json::object line, const Envelope& envelope) {

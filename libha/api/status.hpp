@@ -38,8 +38,8 @@ struct VolumeOutage {
 };
 BOOST_DESCRIBE_STRUCT(VolumeOutage, (), (limit_ms))
 
-// None is known until the state volume has told them.
 // The least time from a host's failure to the restart of its guests, by this domain's settings.
+// Their start comes on top.
 struct RestartTimes {
   double power_cut_s{0};  // and then the BMC's answers
   double hang_s{0};       // and then the power-off
@@ -47,7 +47,7 @@ struct RestartTimes {
 };
 BOOST_DESCRIBE_STRUCT(RestartTimes, (), (power_cut_s, hang_s, lease_s))
 
-struct Profile {
+struct Profile {  // none is known until the state volume has told them
   std::optional<double> t_f_s{};
   std::optional<double> w_s{};
   std::optional<double> d_s{};

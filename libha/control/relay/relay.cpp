@@ -136,10 +136,10 @@ void Relay::on_reply(const wire::RelayReply& reply) {
   awaited->second.accepted = true;
   if (const auto& meter = round->second.meter) *meter += kRelayMessageBytes + reply.json.size();
   if (reply.json.empty()) return;
-  auto parsed = parse_relayed(reply.json);
+  json::value parsed = parse_relayed(reply.json).value_or(json::object());
   record(reply.number, reply.from,
-         parsed && api::is_whole_reply(*parsed)
-             ? json::value(std::move(*parsed))
+         api::is_whole_reply(parsed)
+             ? std::move(parsed)
              : control::reply_error(kFailed, "the reply of " + link_.name(reply.from) +
                                                  " makes no sense; is it of another release?"));
 }

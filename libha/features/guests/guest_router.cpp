@@ -33,8 +33,8 @@ constexpr Duration kSettleTimeout = std::chrono::seconds{2};
 bool succeeded(const json::value& reply) { return api::result_in(reply) != nullptr; }
 
 // Unless it names a time itself.
-json::object with_patience(json::object request, api::Milliseconds time = kUsualGuestCommand) {
-  request.emplace(mapping::key_of(&api::GuestRequest::patience_ms), time.count());
+json::object with_patience(json::object request) {
+  request.emplace(mapping::key_of(&api::GuestRequest::patience_ms), kUsualGuestCommand.count());
   return request;
 }
 
@@ -369,7 +369,9 @@ void GuestRouter::unprotect(const json::object& request, const control::Answer& 
   if (view->owner != kNoHost || by_record)
     return pass(view->recorded_on, entry.guest, request, done);
   const HostId host = host_to_adopt(sight_(), relay_, entry);
-  pass_after(api::AdoptGuest::kName, host, host, entry.guest, with_patience(request, kPassTimeout),
+  pass_after(api::AdoptGuest::kName, host, host, entry.guest,
+             mapping::overlaid(request, api::GuestRequest{.guest = to_uuid(entry.guest),
+                                                          .patience_ms = kPassTimeout}),
              done);
 }
 
