@@ -21,9 +21,9 @@ constexpr const char* kNoObject = "the request is not a JSON object on one line"
 
 // Empty: it is of this version.
 std::string version_fault(const json::object& request) {
-  const auto version = api::envelope_of(request).version;
-  if (version.is_null() || version == json::value(kControlVersion)) return {};
-  return "the request is of version " + json::serialize(version) + ", and this wardomd speaks " +
+  const auto* version = request.if_contains(mapping::key_of(&api::Envelope::version));
+  if (version == nullptr || *version == json::value(kControlVersion)) return {};
+  return "the request is of version " + json::serialize(*version) + ", and this wardomd speaks " +
          std::to_string(kControlVersion) +
          "; who asks and wardomd are of two releases: restart wardomd after an upgrade, guests "
          "run on";

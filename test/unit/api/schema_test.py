@@ -44,14 +44,16 @@ class Schema(unittest.TestCase):
 
     def test_every_member_of_a_struct_is_described(self):
         """One that is not would be left out of the JSON without a word."""
-        text = "".join(path.read_text() for path in sorted(ROOT.glob("libha/api/*.hpp")))
-        text = re.sub(r"//.*", "", text)
-        described = re.findall(r"BOOST_DESCRIBE_STRUCT\((\w+), \(\w*\),\s*\(([^)]*)\)", text)
+        headers = [*sorted(ROOT.glob("libha/api/*.hpp")), *sorted(ROOT.glob("libha/core/*/*.hpp"))]
+        text = re.sub(r"//.*", "", "".join(path.read_text() for path in headers))
+        described = re.findall(r"BOOST_DESCRIBE_STRUCT\((\w+), \([^)]*\),\s*\(([^)]*)\)", text)
         self.assertIn("Status", dict(described))
         for name, keys in described:
             body = re.search(rf"^struct {name}\b[^{{]*\{{(\}}|.*?^\}});", text, re.M | re.S)[1]
-            members = re.findall(r"^  \w[^(=;]*?\s(\w+)(?:\{[^;]*\})?;", body, re.M)
-            self.assertEqual(re.findall(r"\w+", keys), members, name)
+            declarations = re.findall(r"^  \w[^(=;]*;", re.sub(r"\{[^{}]*\}", "", body), re.M)
+            members = re.findall(r"(\w+)[,;]", re.sub(r"<[^;]*>", "", "".join(declarations)))
+            with self.subTest(name):
+                self.assertCountEqual(re.findall(r"\w+", keys), members)
 
 
 if __name__ == "__main__":
