@@ -5,6 +5,7 @@
 
 #include <clocale>
 #include <iostream>
+#include <map>
 #include <string_view>
 
 #include "agents/wardomctl/json_text.hpp"
@@ -14,12 +15,18 @@ namespace wardom::ctl {
 namespace {
 
 thread_local std::string last_failure_message;
+std::map<const CLI::App*, std::vector<ShapeSource>> declared_outputs;
 
 }  // namespace
 
-void add_json_flag(CLI::App& command, bool& as_json) {
+void add_json_flag(CLI::App& command, bool& as_json, std::vector<ShapeSource> outputs) {
   command.add_flag("--json", as_json, "One JSON value on standard output, nothing else");
+  declared_outputs[&command] = std::move(outputs);
 }
+
+std::vector<ShapeSource> outputs_of(const CLI::App& command) { return declared_outputs[&command]; }
+
+void print_json(const boost::json::value& value) { std::cout << json_text(value) << "\n"; }
 
 bool locale_is_utf8() {
   locale_t locale = ::newlocale(LC_CTYPE_MASK, "", nullptr);
@@ -54,31 +61,10 @@ void add_time_option(CLI::App& command, const std::string& name, Duration& targe
       ->type_name("TIME");
 }
 
-std::string field_text(const boost::json::value& of, const char* key, const char* none) {
-  const auto* value = of.is_object() ? of.get_object().if_contains(key) : nullptr;
-  if (value == nullptr || value->is_null()) return none;
-  return value->is_string() ? printable(value->get_string())
-                            : printable(boost::json::serialize(*value));
-}
-
-const boost::json::array& field_list(const boost::json::value& of, const char* key) {
-  static const boost::json::array kNone;
-  const auto* value = of.is_object() ? of.get_object().if_contains(key) : nullptr;
-  return value != nullptr && value->is_array() ? value->get_array() : kNone;
-}
-
-int show(const std::string& socket, bool as_json, const boost::json::object& request,
-         const Printer& print, std::chrono::milliseconds patience,
-         const std::function<void(boost::json::value&)>& amend) {
-  auto answer = ask(socket, request, patience);
-  if (answer.exit_code == kDone && amend != nullptr) amend(answer.result);
-  return show_answer(answer, as_json, print);
-}
-
 int show_answer(const control::Answer& answer, bool as_json, const Printer& print) {
   if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
   if (as_json)
-    std::cout << json_text(answer.result) << "\n";
+    print_json(answer.result);
   else
     std::cout << print(answer.result, Paint(stdout_takes_colours()));
   return kDone;

@@ -45,6 +45,8 @@ struct DeviceOfHost {
   std::optional<std::string> digest{};
   std::optional<std::string> pass{};
   std::optional<std::string> text{};
+
+  [[nodiscard]] bool answers() const { return heard == HeardInRound::answer; }
 };
 BOOST_DESCRIBE_STRUCT(DeviceOfHost, (),
                       (name, heard, ok, device, changes, in_force, digest, pass, text))
@@ -61,7 +63,6 @@ BOOST_DESCRIBE_STRUCT(DeviceRound, (), (hosts))
 
 struct ReadDevices : Command<NoArguments, DeviceRound> {
   static constexpr std::string_view kName = "quorum-look";
-  static constexpr std::string_view kPrintedBy = "quorum status";
 };
 struct TryDevices : Command<DeviceRequest, DeviceRound> {
   static constexpr std::string_view kName = "quorum-try";
@@ -69,5 +70,7 @@ struct TryDevices : Command<DeviceRequest, DeviceRound> {
 struct WriteDevices : Command<DeviceRequest, DeviceRound> {
   static constexpr std::string_view kName = "quorum-write";
 };
+
+using QuorumCommands = std::tuple<ReadDevices, TryDevices, WriteDevices>;
 
 }  // namespace wardom::api

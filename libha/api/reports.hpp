@@ -37,7 +37,8 @@ struct ReportSinks {
 BOOST_DESCRIBE_STRUCT(ReportSinks, (), (sinks, waits_for))
 struct ListReports : Command<AboutReport, ReportSinks> {
   static constexpr std::string_view kName = "report-list";
-  static constexpr std::string_view kPrintedBy = "report list";
 };
+
+using ReportCommands = std::tuple<TestReports, ListReports>;
 
 }  // namespace wardom::api

@@ -1,4 +1,4 @@
-// What the handlers of requests share: reading a request's fields, and the usual replies.
+// What the handlers of requests share: their argument, and the usual replies.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -22,26 +22,41 @@ using StatusSource = std::function<StatusContext()>;
 inline constexpr std::size_t kMaxPending = 256;
 inline constexpr std::size_t kMaxWaives = 64;
 
-// A request of a command of libha/api, for the time of its handler's call. A handler that answers
-// later copies `answer`.
+// Answers a request whose reply is a `Reply`. A copy serves a handler that answers later.
+template <class Reply>
+struct Responder {
+  control::Answer answer;
+
+  void reply(const Reply& result) const { answer(control::reply_with(mapping::write(result))); }
+  void fail(int exit_code, std::string why) const {
+    answer(control::reply_error(exit_code, std::move(why)));
+  }
+};
+
+// A request of a command of libha/api, for the time of its handler's call.
 template <class Command>
 struct Call {
   const typename Command::Request& request;
   const boost::json::object& line;  // as it has come, with who asks
   const control::Answer& answer;
 
-  void reply(const typename Command::Reply& result) const {
-    answer(control::reply_with(mapping::write(result)));
-  }
-  void fail(int exit_code, std::string why) const {
-    answer(control::reply_error(exit_code, std::move(why)));
-  }
+  [[nodiscard]] Responder<typename Command::Reply> later() const { return {answer}; }
+  void reply(const typename Command::Reply& result) const { later().reply(result); }
+  void fail(int exit_code, std::string why) const { later().fail(exit_code, std::move(why)); }
 };
 
-// nullopt: not a number of milliseconds up to `most`; `otherwise` where there is none.
-std::optional<Duration> time_of(const boost::json::object& request, const char* key, Duration most,
-                                Duration otherwise);
-std::vector<std::string> waives_of(const boost::json::object& request);
+boost::json::value bad_request(const boost::json::object& line, const mapping::Fault& fault);
+// nullopt: it is wrong, and has been answered.
+template <class Request>
+std::optional<Request> read_or_refuse(const boost::json::object& line,
+                                      const control::Answer& answer) {
+  Request request{};
+  const auto fault = mapping::shape_of<Request>().read(line, &request, {});
+  if (!fault) return request;
+  answer(bad_request(line, *fault));
+  return std::nullopt;
+}
+
 // "root on n1": who has given the command, and where.
 std::string asker(const Sight& sight, const boost::json::object& request);
 // nullptr: there is none in this domain.
@@ -52,7 +67,7 @@ boost::json::value not_yet();
 boost::json::value too_many();
 Error unknown_host(const std::string& name);
 boost::json::value no_host(const std::string& name);
-// Adds a field to a success.
-control::Answer with_field(control::Answer answer, const char* key, boost::json::value value);
+// Adds these keys to a success: `with_keys(answer, mapping::write_object(Struct{…}))`.
+control::Answer with_keys(control::Answer answer, boost::json::object keys);
 
 }  // namespace wardom::daemon

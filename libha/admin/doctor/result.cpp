@@ -1,25 +1,14 @@
 #include "libha/admin/doctor/result.hpp"
 
 #include <algorithm>
+#include <boost/describe/enum_to_string.hpp>
 #include <utility>
 
 #include "libha/base/text/join.hpp"
 
 namespace wardom::doctor {
 
-const char* to_text(Outcome outcome) {
-  switch (outcome) {
-    case Outcome::ok:
-      return "ok";
-    case Outcome::skipped:
-      return "skipped";
-    case Outcome::warning:
-      return "warning";
-    case Outcome::failed:
-      break;
-  }
-  return "failed";
-}
+const char* to_text(Outcome outcome) { return boost::describe::enum_to_string(outcome, "?"); }
 
 void CheckResult::fail(std::string where, std::string what, std::string remedy,
                        core::ProblemId id) {
@@ -47,10 +36,9 @@ CheckResult failed(std::string where, std::string what, std::string remedy, core
   return result;
 }
 
-Finding failure_from(const std::string& message, const std::string& default_remedy) {
-  const auto at = message.find("; ");
-  if (at == std::string::npos) return {Outcome::failed, "", message, default_remedy};
-  return {Outcome::failed, "", message.substr(0, at), message.substr(at + 2)};
+Finding failure_from(const Error& error, const std::string& default_remedy) {
+  const auto remedy = error.remedy();
+  return {Outcome::failed, "", error.cause(), remedy.empty() ? default_remedy : remedy};
 }
 
 std::string counted(std::size_t number, const std::string& noun) {

@@ -1,17 +1,20 @@
 // What one check of `wardomctl doctor` comes to.
 #pragma once
 
+#include <boost/describe/enum.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <string>
 #include <vector>
 
+#include "libha/core/base/result.hpp"
 #include "libha/core/model/problem.hpp"
 
 namespace wardom::doctor {
 
 // From the best to the worst.
 enum class Outcome : std::uint8_t { ok, skipped, warning, failed };
+BOOST_DESCRIBE_ENUM(Outcome, ok, skipped, warning, failed)
 const char* to_text(Outcome outcome);
 
 struct Finding {
@@ -37,8 +40,8 @@ CheckResult skipped(std::string why);
 CheckResult needs_root();
 CheckResult failed(std::string where, std::string what, std::string remedy,
                    core::ProblemId id = {});
-// From one of Wardom's messages of the form "what is wrong; what to do".
-Finding failure_from(const std::string& message, const std::string& default_remedy);
+// `default_remedy`: for an error that has none of its own.
+Finding failure_from(const Error& error, const std::string& default_remedy);
 
 // "1 host", "2 hosts".
 std::string counted(std::size_t number, const std::string& noun);

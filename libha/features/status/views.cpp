@@ -1,7 +1,6 @@
 #include "libha/features/status/views.hpp"
 
 #include <algorithm>
-#include <boost/json.hpp>
 #include <map>
 #include <set>
 #include <tuple>
@@ -43,14 +42,18 @@ std::vector<api::Problem> problem_list(const std::vector<wire::ShownProblem>& al
 api::Profile profile_object(const Sight& sight) {
   const auto& geometry = sight.geometry;
   if (geometry.t_f_ms == 0) return {};
-  const auto after_lease = whole_ms(delay_after_lease(sight, sight.self.id));
+  const auto in_s = [](Duration time) { return static_cast<double>(whole_ms(time)) / 1000.0; };
+  const auto& timing = sight.config.timing;
+  const auto after_lease = delay_after_lease(sight, sight.self.id);
   const auto d = lease_silence(std::chrono::milliseconds{geometry.t_f_ms},
                                std::chrono::milliseconds{geometry.w_ms});
   return {.t_f_s = seconds(geometry.t_f_ms),
           .w_s = seconds(geometry.w_ms),
-          .d_s = static_cast<double>(whole_ms(d)) / 1000.0,
+          .d_s = in_s(d),
           .l_late_s = seconds(geometry.l_late_ms),
-          .after_lease_s = static_cast<double>(after_lease) / 1000.0};
+          .after_lease_s = in_s(after_lease),
+          .restart = api::RestartTimes{in_s(timing.suspect_after), in_s(power_off_wait(timing)),
+                                       in_s(d + after_lease)}};
 }
 
 // No guest is known, and there may be some.
@@ -292,12 +295,9 @@ std::optional<api::HostMaintenance> maintenance_object(const Sight& sight, HostI
                                                : "it is down, and refused by " + guest.refusal;
     leaving.push_back({entry.name, entry.manager, names.in_text(stays)});
   }
-  return api::HostMaintenance{.on = word->on,
-                              .restart = word->restart,
-                              .since_ms = word->since,
-                              .by = word->by,
-                              .deferred = member.maintenance_is_deferred(host),
-                              .leaving = std::move(leaving)};
+  return api::HostMaintenance{{word->on, word->restart, word->since, word->by},
+                              member.maintenance_is_deferred(host),
+                              std::move(leaving)};
 }
 
 }  // namespace
