@@ -54,6 +54,7 @@ std::string print_rules(const api::ListRules::Reply& rules, const Paint& paint) 
   TextTable table({"RULE", "GUESTS", "STATE"});
   for (const auto& rule : rules) {
     std::vector<std::string> guests;
+    guests.reserve(rule.guests.size());
     for (const auto& guest : rule.guests)
       guests.push_back(printable(guest.name) + " (" + printable(guest.host.value_or("off")) + ")");
     const auto by = printable(rule.apart_by);
