@@ -87,7 +87,7 @@ int write_backup(const std::string& socket, const BackupOptions& options) {
 }
 
 int restore_backup(const std::string& socket, const BackupOptions& options) {
-  const auto missing = mapping::read<backup::Missing>(mapping::write(options.missing)).value();
+  const auto missing = mapping::from_word<backup::Missing>(options.missing).value();
   const auto name = printable(options.file);
   const auto saved = read_backup(options.file);
   if (!saved) return fail(kUsage, name + ": " + saved.error().message);

@@ -32,8 +32,7 @@ struct BalanceOptions {
 
   [[nodiscard]] api::BalancePlanRequest plan() const {
     api::BalancePlanRequest request;
-    if (!goal.empty())
-      request.goal = mapping::read<core::BalanceGoal>(mapping::write(goal)).value();
+    request.goal = mapping::from_word<core::BalanceGoal>(goal);
     if (eagerness != 0) request.eagerness = eagerness;
     return request;
   }
@@ -46,6 +45,9 @@ int apply_plan(const std::string& socket, const BalanceOptions& options) {
       socket, {options.plan(), api::AllMoves::all, options.now}, kBalanceAnswerTimeout, who());
   if (begun.heard == control::Heard::silence)
     return fail(begun.exit_code, begun.error + "; " + kPlanMayGoOn);
+  // The wardomd of ed687a8 takes one migration at a time.
+  if (!begun.reply && begun.exit_code == kUsage)
+    return fail(kUsage, begun.error + "; if wardomd is older than wardomctl, restart wardomd");
   if (!begun.reply) return fail(begun.exit_code, begun.error);
   std::vector<ChosenGuest> guests;
   std::map<std::string, std::string> ids;  // of the migrations, by guest

@@ -25,7 +25,7 @@ struct GuestCheckOptions {
   std::vector<std::string> waive;
 };
 
-std::string print_findings(const std::vector<api::GuestFinding>& findings, const std::string& label,
+std::string print_findings(const std::vector<api::CheckFinding>& findings, const std::string& label,
                            const Paint& paint) {
   std::string out;
   for (const auto& one : findings) {
@@ -119,7 +119,7 @@ int check_guest(const GuestCheckOptions& options, const std::string& socket) {
 
 }  // namespace
 
-std::string print_remarks(const std::vector<api::GuestFinding>& remarks, const Paint& paint) {
+std::string print_remarks(const std::vector<api::CheckFinding>& remarks, const Paint& paint) {
   return print_findings(remarks, paint(Colour::warning, " remark"), paint);
 }
 

@@ -12,6 +12,6 @@ namespace wardom::ctl {
 
 void add_guest_check(CLI::App& guest, const std::string& socket, int& exit_code);
 
-std::string print_remarks(const std::vector<api::GuestFinding>& remarks, const Paint& paint);
+std::string print_remarks(const std::vector<api::CheckFinding>& remarks, const Paint& paint);
 
 }  // namespace wardom::ctl

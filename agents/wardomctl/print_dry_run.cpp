@@ -70,7 +70,7 @@ std::string plan_details(const api::MigrationDryRun& plan) {
   return out + plan_row("target", target);
 }
 
-std::string plan_findings(const std::vector<api::MigrationFinding>& findings, const char* label) {
+std::string plan_findings(const std::vector<api::CheckFinding>& findings, const char* label) {
   std::string out;
   for (const auto& one : findings) {
     out += plan_row(label, plan_word(one.why));

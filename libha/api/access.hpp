@@ -1,4 +1,4 @@
-// Who asks, and who may do what. A role is one of control::kRoleNames.
+// Who asks, and who may do what. A role is the word of a control::Role.
 #pragma once
 
 #include <cstdint>

@@ -28,6 +28,7 @@ boost::json::value error_reply(const ErrorReply& failed);
 ErrorReply error_in(const boost::json::value& line);
 // nullptr: the request has failed.
 const boost::json::value* result_in(const boost::json::value& line);
+inline bool succeeded(const boost::json::value& line) { return result_in(line) != nullptr; }
 // With these keys in its result, if it has one that is an object.
 boost::json::value with_result_keys(boost::json::value line, const boost::json::object& keys);
 // Whether it says that the request has succeeded or failed; and whether it also has the result or

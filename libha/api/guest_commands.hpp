@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "libha/api/command.hpp"
+#include "libha/api/problems.hpp"
 #include "libha/core/model/inputs.hpp"
 
 namespace wardom::core {
@@ -41,21 +42,11 @@ inline void json_keys(mapping::Keys<GuestCheckRequest>& keys) {
   guest_request_keys(keys).may_lack(&GuestCheckRequest::waive);
 }
 
-struct GuestFinding {
-  std::string id{};
-  std::string why{};
-  std::string fix{};
-};
-BOOST_DESCRIBE_STRUCT(GuestFinding, (), (id, why, fix))
-inline void json_keys(mapping::Keys<GuestFinding>& keys) {
-  keys.null_if_default(&GuestFinding::fix);
-}
-
 struct GuestReport {
   std::string guest{};
   bool accepted{false};
-  std::vector<GuestFinding> refusals{};
-  std::vector<GuestFinding> remarks{};
+  std::vector<CheckFinding> refusals{};
+  std::vector<CheckFinding> remarks{};
   std::vector<std::string> needs{};
 };
 BOOST_DESCRIBE_STRUCT(GuestReport, (), (guest, accepted, refusals, remarks, needs))
@@ -72,7 +63,7 @@ BOOST_DESCRIBE_STRUCT(LookupFailure, (), (lookup_failed))
 // What is added to a result on its way back.
 struct GuestNotes {
   std::string warning{};
-  std::vector<GuestFinding> remarks{};
+  std::vector<CheckFinding> remarks{};
   boost::json::object dropped{};  // by wardomctl: the settings that `guest protect` has reset
 };
 BOOST_DESCRIBE_STRUCT(GuestNotes, (), (warning, remarks, dropped))

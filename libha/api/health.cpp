@@ -72,8 +72,8 @@ api::HealthFinding WrittenAs<core::Finding>::to(const core::Finding& finding) {
 }
 
 std::optional<core::Finding> WrittenAs<core::Finding>::from(const As& written) {
-  const auto component = read<core::Component>(write(written.component));
-  const auto basis = read<core::Basis>(write(written.basis));
+  const auto component = from_word<core::Component>(written.component);
+  const auto basis = from_word<core::Basis>(written.basis);
   if (const auto risk = written.risk.value_or(0); !component || !basis || risk < 0 || risk > 1)
     return std::nullopt;
   std::optional<Duration> within;

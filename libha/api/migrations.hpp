@@ -11,6 +11,7 @@
 
 #include "libha/api/command.hpp"
 #include "libha/api/migration_record.hpp"
+#include "libha/api/problems.hpp"
 
 namespace wardom::api {
 
@@ -140,17 +141,6 @@ inline void json_keys(mapping::Keys<MigrateRequest>& keys) {
       .limit({1, kDayMs}, &R::timeout_ms);
 }
 
-struct MigrationFinding {
-  std::string id{};
-  std::string why{};
-  std::string fix{};
-  std::string host{};  // that it excludes
-};
-BOOST_DESCRIBE_STRUCT(MigrationFinding, (), (id, why, fix, host))
-inline void json_keys(mapping::Keys<MigrationFinding>& keys) {
-  keys.null_if_default(&MigrationFinding::fix).omit_default(&MigrationFinding::host);
-}
-
 // none: not known, as of a migration that is refused.
 struct MigrationDryRun {
   std::string guest{};
@@ -175,10 +165,10 @@ struct MigrationDryRun {
   std::optional<std::uint64_t> disk_bytes{};
   std::vector<std::string> copy_disks{};
   std::vector<std::string> targets{};  // the best first
-  std::vector<MigrationFinding> excluded{};
-  std::vector<MigrationFinding> refusals{};
-  std::vector<MigrationFinding> remarks{};
-  std::optional<MigrationFinding> admission{};  // placement.tolerate would no longer hold
+  std::vector<CheckFinding> excluded{};
+  std::vector<CheckFinding> refusals{};
+  std::vector<CheckFinding> remarks{};
+  std::optional<CheckFinding> admission{};  // placement.tolerate would no longer hold
   int exit{kDone};
   std::string warning{};
 };

@@ -22,6 +22,18 @@ inline void json_keys(mapping::Keys<Problem>& keys) {
   keys.may_lack().require(&Problem::what, &Problem::where);
 }
 
+// What the check of a guest or of a migration refuses or remarks.
+struct CheckFinding {
+  std::string id{};
+  std::string why{};
+  std::string fix{};
+  std::string host{};  // that it excludes
+};
+BOOST_DESCRIBE_STRUCT(CheckFinding, (), (id, why, fix, host))
+inline void json_keys(mapping::Keys<CheckFinding>& keys) {
+  keys.null_if_default(&CheckFinding::fix).omit_default(&CheckFinding::host);
+}
+
 // About a command that has been carried out.
 struct Warning {
   std::string id{};

@@ -13,6 +13,8 @@ namespace wardom::control {
 BOOST_DESCRIBE_ENUM(Role, none, viewer, operator_, admin, root)
 BOOST_DESCRIBE_STRUCT(Caller, (), (uid, user, role))
 
+std::string_view to_text(Role role) { return mapping::word_of(role); }
+
 boost::json::object to_json(const Caller& caller) { return mapping::write_object(caller); }
 
 Caller caller_of(const boost::json::object& request) {

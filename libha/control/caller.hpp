@@ -16,12 +16,7 @@ namespace wardom::control {
 // Each includes those before it. `root` is for what only Wardom's own agents ask.
 enum class Role : std::uint8_t { none, viewer, operator_, admin, root };
 
-inline constexpr std::array<std::string_view, 5> kRoleNames{"none", "viewer", "operator", "admin",
-                                                            "root"};
-
-constexpr std::string_view to_text(Role role) {
-  return kRoleNames.at(static_cast<std::size_t>(role));
-}
+std::string_view to_text(Role role);
 
 // The server writes it into a request's envelope from the socket's credentials, over whatever the
 // client sent; it travels with the request to other hosts.

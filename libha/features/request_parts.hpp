@@ -51,7 +51,7 @@ template <class Request>
 std::optional<Request> read_or_refuse(const boost::json::object& line,
                                       const control::Answer& answer) {
   Request request{};
-  const auto fault = mapping::shape_of<Request>().read(line, &request, {});
+  const auto fault = mapping::struct_shape_of<Request>().read_keys(line, &request);
   if (!fault) return request;
   answer(bad_request(line, *fault));
   return std::nullopt;

@@ -5,6 +5,7 @@
 
 #include "agents/wardomctl/history/chart.hpp"
 #include "agents/wardomctl/history/source.hpp"
+#include "libha/api/migrations.hpp"
 #include "libha/base/text/table.hpp"
 #include "libha/features/health/query/query.hpp"
 
@@ -18,18 +19,12 @@ std::string listing_text(const health_query::Query& query, const Listing& listin
 std::string series_csv(const SeriesData& data);
 std::string listing_csv(const health_query::Query& query, const Listing& listing);
 
-struct SilentHost {
-  std::string host;
-  std::string why;
-};
-BOOST_DESCRIBE_STRUCT(SilentHost, (), (host, why))
-
 struct ExportHead {
   std::string about;
   std::string kind;  // "host" or "guest"
   std::optional<std::string> uuid;
   std::int64_t since_ms, until_ms;
-  std::vector<SilentHost> silent;
+  std::vector<api::SilentHost> silent;
   std::vector<std::string> notes;
 };
 BOOST_DESCRIBE_STRUCT(ExportHead, (), (about, kind, uuid, since_ms, until_ms, silent, notes))

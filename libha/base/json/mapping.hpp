@@ -12,6 +12,7 @@
 #include <boost/describe/members.hpp>
 #include <boost/json/array.hpp>
 #include <boost/json/parse.hpp>
+#include <concepts>
 #include <map>
 #include <type_traits>
 #include <typeinfo>
@@ -49,6 +50,14 @@ template <class Enum>
 const std::string& word_of(Enum value) {
   const auto& all = enumerators<Enum>();
   return all.words.at(std::ranges::find(all.values, value) - all.values.begin());
+}
+
+template <class Enum>
+std::optional<Enum> from_word(std::string_view word) {
+  const auto& all = enumerators<Enum>();
+  const auto found = std::ranges::find(all.words, word);
+  if (found == all.words.end()) return std::nullopt;
+  return all.values[found - all.words.begin()];
 }
 
 // The keys of one struct, in the order of its description.
@@ -367,12 +376,17 @@ const Shape& shape_of() {
   }
 }
 
+template <class Struct>
+  requires boost::describe::has_describe_members<Struct>::value
+const StructShape& struct_shape_of() {
+  return static_cast<const StructShape&>(shape_of<Struct>());
+}
+
 template <class Struct, class Value>
 const std::string& key_of(Value Struct::* member) {
   static const Struct kSample{};
-  return static_cast<const StructShape&>(shape_of<Struct>())
-      .key_at(reinterpret_cast<const char*>(&(kSample.*member)) -
-              reinterpret_cast<const char*>(&kSample));
+  return struct_shape_of<Struct>().key_at(reinterpret_cast<const char*>(&(kSample.*member)) -
+                                          reinterpret_cast<const char*>(&kSample));
 }
 
 template <class T>
@@ -397,6 +411,15 @@ boost::json::object overlaid(boost::json::object object, const Struct& value) {
 template <class T>
 Result<T> read(const boost::json::value& from, T value = {}) {
   if (const auto fault = shape_of<T>().read(from, &value, {})) return failure(to_text(*fault));
+  return boost::outcome_v2::success(std::move(value));
+}
+
+// The same without copying the object into a value.
+template <class Struct, std::same_as<boost::json::object> Object>
+  requires boost::describe::has_describe_members<Struct>::value
+Result<Struct> read(const Object& from, Struct value = {}) {
+  if (const auto fault = struct_shape_of<Struct>().read_keys(from, &value))
+    return failure(to_text(*fault));
   return boost::outcome_v2::success(std::move(value));
 }
 

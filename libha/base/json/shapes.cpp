@@ -122,8 +122,8 @@ void add_properties(const StructShape& shape, json::object& properties, json::ob
   }
 }
 
-Reading read_group(const Field& field, const json::value& from, void* to) {
-  if (!from.get_object().contains(field.group->fields().front().key)) return {};
+Reading read_group(const Field& field, const json::object& from, void* to) {
+  if (!from.contains(field.group->fields().front().key)) return {};
   auto fault = field.shape->read(from, static_cast<char*>(to) + field.offset, {});
   return field.tolerant ? Reading{} : fault;
 }
@@ -280,10 +280,14 @@ json::value StructShape::write(const void* from) const {
 
 Reading StructShape::read(const json::value& from, void* to, const Limits& /*limits*/) const {
   if (!from.is_object()) return Fault{"must be an object"};
+  return read_keys(from.get_object(), to);
+}
+
+Reading StructShape::read_keys(const json::object& from, void* to) const {
   for (const auto& field : fields_) {
     if (field.group != nullptr) {
       if (auto fault = read_group(field, from, to)) return fault;
-    } else if (auto fault = field.derive ? Reading{} : read_field(field, from.get_object(), to)) {
+    } else if (auto fault = field.derive ? Reading{} : read_field(field, from, to)) {
       return inside(std::move(*fault), field.key);
     }
   }

@@ -104,6 +104,7 @@ class StructShape final : public Shape {
   Reading read(const boost::json::value& from, void* to, const Limits& limits) const override;
   boost::json::object schema(boost::json::object& definitions) const override;
 
+  Reading read_keys(const boost::json::object& from, void* to) const;
   [[nodiscard]] const std::vector<Field>& fields() const { return fields_; }
   [[nodiscard]] const std::string& key_at(std::size_t offset) const;
 

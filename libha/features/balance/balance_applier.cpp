@@ -29,8 +29,6 @@ struct MoveFailure {
 };
 BOOST_DESCRIBE_STRUCT(MoveFailure, (), (exit))
 
-bool has_succeeded(const json::value& reply) { return api::result_in(reply) != nullptr; }
-
 bool are_distinct_moves(const std::vector<api::BalanceRoute>& moves) {
   std::set<std::string> guests;
   return std::ranges::all_of(moves, [&](const api::BalanceRoute& move) {
@@ -80,10 +78,10 @@ void BalanceApplier::apply(const Call<api::ApplyBalance>& call) {
   };
   ask(api::request_of<api::MayApplyBalance>({.now = request_.now, .begins = true}),
       [this, answer = call.later(), refuse](const json::value& allowed) {
-        if (!has_succeeded(allowed)) return refuse(allowed);
+        if (!api::succeeded(allowed)) return refuse(allowed);
         ask(api::request_of<api::PlanBalance>(request_.plan),
             [this, answer, refuse](const json::value& planned) {
-              if (!has_succeeded(planned)) return refuse(planned);
+              if (!api::succeeded(planned)) return refuse(planned);
               const auto plan = api::reply_of_line<api::PlanBalance>(planned);
               if (!plan) return refuse(api::error_reply(kFailed, plan.error()));
               take_plan(plan.value(), answer);
@@ -150,7 +148,7 @@ void BalanceApplier::next_move() {
   ask(api::request_of<api::MayApplyBalance>({.now = request_.now}),
       [this](const json::value& allowed) {
         if (!stopped_by_.empty()) return skip_rest("the plan was stopped by " + stopped_by_);
-        if (!has_succeeded(allowed)) return skip_rest(api::error_in(allowed).error);
+        if (!api::succeeded(allowed)) return skip_rest(api::error_in(allowed).error);
         shown_move().state = AppliedMoveState::migrating;
         asks_without_news_ = 0;
         ask(request_for_move(moves_[current_], shown_move().id, api::envelope_of(line_).by),
@@ -177,7 +175,7 @@ void BalanceApplier::take_outcome(const json::value& reply) {
 void BalanceApplier::wait_for_outcome() {
   ask(control::wait_request(shown_move().id, shown_move().route.from),
       [this](const json::value& reply) {
-        if (!has_succeeded(reply) && !api::error_in(reply).result.is_object())
+        if (!api::succeeded(reply) && !api::error_in(reply).result.is_object())
           return ask_again(reply);
         take_outcome(reply);
       });
@@ -207,7 +205,7 @@ void BalanceApplier::skip_rest(const std::string& why) {
 
 void BalanceApplier::end_move(api::AppliedMoveState state, const json::value& reply) {
   shown_move().state = state;
-  if (!has_succeeded(reply)) shown_move().why = api::error_in(reply).error;
+  if (!api::succeeded(reply)) shown_move().why = api::error_in(reply).error;
   outcomes_[shown_move().id] = reply;
   answer_waiters(reply);
   ++current_;

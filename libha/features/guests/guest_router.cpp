@@ -30,8 +30,6 @@ constexpr Duration kPassMargin = std::chrono::seconds{15};
 // A success waits so long for this host to read it, so that the next command here goes by it.
 constexpr Duration kSettleTimeout = std::chrono::seconds{2};
 
-bool succeeded(const json::value& reply) { return api::result_in(reply) != nullptr; }
-
 // Unless it names a time itself.
 json::object with_patience(json::object request) {
   request.emplace(mapping::key_of(&api::GuestRequest::patience_ms), kUsualGuestCommand.count());
@@ -501,14 +499,14 @@ void GuestRouter::pass_after(std::string_view first, HostId first_host, HostId h
                              const json::object& request, const control::Answer& answer) {
   pass(first_host, guest, api::with_envelope(request, {.do_ = std::string(first)}),
        [this, host, guest, request, answer](json::value reply) {
-         if (!succeeded(reply)) return answer(std::move(reply));
+         if (!api::succeeded(reply)) return answer(std::move(reply));
          pass(host, guest, request, answer);
        });
 }
 
 control::Answer GuestRouter::once_shown(GuestId guest, Shows shows, const control::Answer& answer) {
   return [this, guest, shows = std::move(shows), answer](json::value reply) {
-    if (!succeeded(reply)) return answer(std::move(reply));
+    if (!api::succeeded(reply)) return answer(std::move(reply));
     settling_.push_back({guest, shows, sight_().loop.now().at + kSettleTimeout,
                          [answer, reply] { answer(reply); }});
   };

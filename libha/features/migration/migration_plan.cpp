@@ -9,8 +9,8 @@
 namespace wardom::daemon {
 namespace {
 
-api::MigrationFinding migration_finding(const preflight::Finding& finding,
-                                        const std::string& host = {}) {
+api::CheckFinding migration_finding(const preflight::Finding& finding,
+                                    const std::string& host = {}) {
   return {finding.id, input::as_utf8(finding.why), input::as_utf8(finding.fix), host};
 }
 

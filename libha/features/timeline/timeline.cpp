@@ -28,12 +28,6 @@ class GuestNames {
   std::map<GuestId, std::string> names_;
 };
 
-api::DownBound down_bound_of(const history::Outage& outage) {
-  if (outage.since.bound == history::Bound::exact) return api::DownBound::exact;
-  return outage.since.bound == history::Bound::at_most ? api::DownBound::at_most
-                                                       : api::DownBound::at_least;
-}
-
 api::RecoverySummary summary(const Names& names, const runtime::Recovery& recovery,
                              const history::Incident& incident) {
   return {.id = recovery.id,
@@ -55,7 +49,7 @@ std::vector<api::GuestOutage> outages_of(const Sight& sight, const Names& names,
                       .from = names.host_name(incident.host),
                       .to = names.host_name(outage.to),
                       .down_ms = outage.down_ms(),
-                      .down_bound = down_bound_of(outage),
+                      .down_bound = outage.since.bound,
                       .down_since_ms = outage.since.at,
                       .down_since = outage.since.what,
                       .result = outage.result});
@@ -127,7 +121,7 @@ std::vector<api::ListedRecovery> timeline_list(const Sight& sight) {
     }
     if (longest != nullptr) {
       row.longest_down_ms = longest->down_ms();
-      row.down_bound = down_bound_of(*longest);
+      row.down_bound = longest->since.bound;
     }
     list.push_back(std::move(row));
   }

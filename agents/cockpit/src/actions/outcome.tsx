@@ -5,9 +5,9 @@ import { Words } from "../parts/layout";
 import { StateLabel } from "../parts/state";
 import { DataTable, type Column } from "../parts/table";
 import { View } from "../parts/view";
-import type { GuestChanged, GuestFinding, Placement as Placed } from "../views/interface";
+import type { GuestChanged, CheckFinding, Placement as Placed } from "../views/interface";
 
-type Outcome = Pick<GuestChanged, "how" | "warning"> & { admission?: GuestFinding | null };
+type Outcome = Pick<GuestChanged, "how" | "warning"> & { admission?: CheckFinding | null };
 
 /** `done`, with what wardomd adds. */
 export function told(done: string): (outcome: Outcome | null) => string {
@@ -17,7 +17,7 @@ export function told(done: string): (outcome: Outcome | null) => string {
   };
 }
 
-export function Findings({ findings, variant }: { findings: GuestFinding[]; variant: "danger" | "warning" | "info" }) {
+export function Findings({ findings, variant }: { findings: CheckFinding[]; variant: "danger" | "warning" | "info" }) {
   return findings.map(({ why, fix }, index) => (
     <Alert key={index} isInline isPlain variant={variant} component="p" title={<Words text={why} />}>
       {fix && <Words text={fix} />}

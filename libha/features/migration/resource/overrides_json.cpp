@@ -23,7 +23,7 @@ static void json_keys(mapping::Keys<MigrationOverrides>& keys) {
 namespace wardom::resource {
 
 void put_migration(const Migration& migration, api::MigrateRequest& request) {
-  request.mode = mapping::if_read(mapping::read<api::MigrateMode>(mapping::write(migration.mode)));
+  request.mode = mapping::from_word<api::MigrateMode>(migration.mode);
   if (migration.max_pause) request.max_pause_ms.emplace(whole_ms(*migration.max_pause));
   request.bandwidth_mib = migration.bandwidth_mib;
   request.copy_storage = migration.copy_storage;

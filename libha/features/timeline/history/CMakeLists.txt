@@ -3,5 +3,5 @@ wardom_layer(history
   SOURCES archive.cpp guest_stops.cpp incident.cpp incident_cause.cpp incident_steps.cpp
           last_run.cpp lease_log.cpp observation.cpp peer_signs.cpp plain_words.cpp recorder.cpp
           step_replay.cpp
-  DEPENDS input json proc runtime wire
+  DEPENDS api input json proc runtime wire
   LIBRARIES Threads::Threads)

@@ -8,13 +8,13 @@
 #include <string_view>
 #include <vector>
 
+#include "libha/api/timeline.hpp"
 #include "libha/features/timeline/history/incident_cause.hpp"
 #include "libha/runtime/record_book.hpp"
 
 namespace wardom::history {
 
-// How a down time relates to the true one.
-enum class Bound : std::uint8_t { exact, at_most, at_least };
+using Bound = api::DownBound;
 
 struct DownSince {
   WallTime at;
