@@ -25,6 +25,7 @@
 
 #include "libha/base/proc/child.hpp"
 #include "libha/base/proc/descriptor.hpp"
+#include "libha/base/proc/process.hpp"
 
 namespace wardom::ocf {
 namespace {
@@ -57,7 +58,16 @@ struct Ward {
   Clock::time_point due{};
   Clock::time_point began{};
   std::unique_ptr<Descriptor> process{};  // a pidfd; null: it is to be started at `due`
+  pid_t pid{0};
 };
+
+// A pidfd tells nothing of an exit that leaves threads behind, hanging in the storage.
+constexpr milliseconds kExitPollInterval{200};
+
+bool has_exited(const Ward& ward) {
+  const auto stat = ward.process ? proc::stat_of(ward.pid) : std::nullopt;
+  return stat && stat->exiting;
+}
 
 class Supervisor {
  public:
@@ -152,6 +162,7 @@ void Supervisor::look(Ward& ward) {
     if (fd->get() >= 0) {
       say(std::string(ward.name) + " runs already, as process " + std::to_string(*pid));
       ward.process = std::move(fd);
+      ward.pid = *pid;
       ward.began = Clock::now();
       return;
     }
@@ -162,6 +173,7 @@ void Supervisor::look(Ward& ward) {
 void Supervisor::start(Ward& ward) {
   const auto pid = ::fork();
   if (pid == 0) become(ward);
+  ward.pid = pid;
   ward.began = Clock::now();
   ward.due = ward.began + ward.wait;
   if (pid < 0) return say(std::string(ward.name) + ": " + std::strerror(errno));
@@ -213,8 +225,6 @@ void Supervisor::become(const Ward& ward) {
 
 void Supervisor::ended(Ward& ward) {
   ward.process.reset();
-  while (::waitpid(-1, nullptr, WNOHANG) > 0) {
-  }
   const auto now = Clock::now();
   if (now - ward.began >= kSettled) ward.wait = ward.delay;
   ward.due = now + ward.wait;
@@ -240,7 +250,7 @@ int Supervisor::run() {
   std::signal(SIGPIPE, SIG_IGN);
   const Descriptor signals(::signalfd(-1, &taken, SFD_CLOEXEC | SFD_NONBLOCK));
   for (;;) {
-    auto due = Clock::time_point::max();
+    auto due = Clock::now() + kExitPollInterval;
     for (auto& ward : wards_) {
       look(ward);
       if (!ward.process) due = std::min(due, ward.due);
@@ -249,14 +259,15 @@ int Supervisor::run() {
                               pollfd{-1, POLLIN, 0}, pollfd{-1, POLLIN, 0}, pollfd{-1, POLLIN, 0}};
     for (std::size_t i = 0; i < wards_.size(); ++i)
       if (wards_[i].process) all[2 + i].fd = wards_[i].process->get();
-    const auto left = due == Clock::time_point::max()
-                          ? -1
-                          : std::max<long long>(
-                                std::chrono::ceil<milliseconds>(due - Clock::now()).count(), 0);
+    const auto left =
+        std::max<long long>(std::chrono::ceil<milliseconds>(due - Clock::now()).count(), 0);
     if (::poll(all.data(), all.size(), static_cast<int>(left)) < 0) continue;
     if (all[1].revents != 0) take_notice();
     for (std::size_t i = 0; i < wards_.size(); ++i)
       if (all[2 + i].revents != 0) ended(wards_[i]);
+    if (has_exited(wards_[0])) ended(wards_[0]);
+    while (::waitpid(-1, nullptr, WNOHANG) > 0) {
+    }
     signalfd_siginfo seen{};
     while (all[0].revents != 0 && ::read(signals.get(), &seen, sizeof seen) == sizeof seen)
       if (seen.ssi_signo != SIGCHLD) {

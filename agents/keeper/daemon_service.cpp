@@ -22,6 +22,8 @@ std::string no_record(const std::string& run_dir) {
 DaemonService::DaemonService(const Options& options, const Bits128& boot_id, const Parts& parts,
                              Actions actions)
     : options_(options),
+      boot_id_(boot_id),
+      copies_(parts.rollback.copies()),
       lease_(parts.lease),
       cells_(parts.cells),
       actions_(std::move(actions)),
@@ -91,9 +93,15 @@ void DaemonService::tell_troubles(Session session) {
   server_.send(session, wire::TroublesMessage{told_troubles_});
 }
 
-void DaemonService::recall(const disk::CellExtents& slot, const Identity& identity) {
-  if (!votes_under_) votes_under_ = votes_found(slot, identity.boot_id);
-  if (!daemon_levels_) daemon_levels_ = speaks_found(slot, identity.machine_id);
+void DaemonService::recall(const Joined& joined, const Identity& identity) {
+  if (!votes_under_) votes_under_ = votes_found(joined.slot, identity.boot_id);
+  if (!daemon_levels_) daemon_levels_ = speaks_found(joined.slot, identity.machine_id);
+  if (const auto own = own_slot_found(joined); !own) {
+    unasked_.clear();
+  } else if (majority_.directory == 0) {
+    majority_ = own->majority;
+    unasked_ = own->unasked;
+  }
 }
 
 void DaemonService::on_joined() {
@@ -101,8 +109,8 @@ void DaemonService::on_joined() {
 }
 
 void DaemonService::watch(Instant now) {
-  if (grants_only_ && writes_settled())
-    drop("an earlier daemon's writes have ended: the volume is served anew");
+  if (grants_only_ && writes_settled() && !actions_.refusal())
+    drop("earlier writes have ended: the volume is served anew");
   watch_.tick(now, 4 * cells_.volume()->timeout, writes_settled());
 }
 
@@ -120,24 +128,27 @@ void DaemonService::publish(Slot& slot) const {
   slot.sees_disk = view_.sees_disk;
   slot.load = view_.load;
   slot.seeks = view_.seeks;
-  slot.unasked = view_.unasked;
+  slot.unasked = unasked_;
 }
 
 wire::KeeperMessage DaemonService::hello(const wire::Hello& hello, std::int32_t pid) {
-  if (auto why = actions_.refusal()) return wire::RefusedMessage{std::move(*why)};
   const auto now = raw_now();
-  watch(now);
+  auto refusal = actions_.refusal();
+  if (!refusal) watch(now);
   // The new daemon must not read the volume before the last word of the old one stands on it.
-  // In an outage that takes too long: it has to ask for grants, and give them, meanwhile.
-  if (!writes_settled()) {
-    if (!lease_.needs_grants(now)) return wire::RefusedMessage{kWritesInFlight};
+  if (!refusal && !writes_settled()) refusal = kWritesInFlight;
+  const auto joined = cells_.volume() == nullptr ? last_joined() : ready();
+  // In an outage it has to ask for grants, and give them, meanwhile.
+  if (refusal) {
+    if (!joined || !actions_.awaits_volume() || !lease_.needs_grants(now))
+      return wire::RefusedMessage{std::move(*refusal)};
     grants_only_ = true;
   } else if (!watch_.greet(hello.run, pid, now)) {
     return wire::RefusedMessage{"an earlier wardomd (pid " + std::to_string(watch_.pid()) +
                                 ") has not ended, and may still act on its last heartbeat"};
   }
   view_ = {};
-  told_ = ready();
+  told_ = joined;
   told_rights_.reset();
   auto answer = *told_;
   answer.listed = guests_.guests();
@@ -150,18 +161,30 @@ wire::ReadyMessage DaemonService::ready() const {
           volume.geometry(), volume.stays_up,    volume.level};
 }
 
+// By the run directory alone.
+std::optional<wire::ReadyMessage> DaemonService::last_joined() const {
+  const auto kept = load_incarnation(options_.run_dir, boot_id_);
+  const auto& geometry = copies_.geometry();
+  if (!kept || !geometry || geometry->volume_uuid != kept->volume) return std::nullopt;
+  const auto slot = copies_.load(wire::slot_cell(options_.self));
+  if (!slot || slot->head.incarnation != kept->incarnation) return std::nullopt;
+  return wire::ReadyMessage{options_.self,   kept->incarnation,
+                            life().epoch(),  {},
+                            *geometry,       kept->stays_up && options_.stay_up,
+                            slot->head.level};
+}
+
 // What is not answered is asked again on the next connection.
 void DaemonService::take_grants_only(Session session, wire::DaemonMessage message) {
+  const auto why = actions_.refusal().value_or(kWritesInFlight);
   if (std::holds_alternative<wire::ExtendRequest>(message))
     take(session, std::move(message));
   else if (const auto* read = std::get_if<wire::ReadRequest>(&message))
-    reads_.refuse(session, read->ticket, read->cells, kWritesInFlight);
+    reads_.refuse(session, read->ticket, read->cells, why);
   else if (const auto* write = std::get_if<wire::WriteRequest>(&message))
-    server_.send(session,
-                 wire::WriteAnswer{write->ticket, write->cell, false, {}, kWritesInFlight});
+    server_.send(session, wire::WriteAnswer{write->ticket, write->cell, false, {}, why});
   else if (const auto* list = std::get_if<wire::ListStartRequest>(&message))
-    server_.send(session,
-                 wire::StartListedMessage{list->ticket, list->guest, false, kWritesInFlight});
+    server_.send(session, wire::StartListedMessage{list->ticket, list->guest, false, why});
 }
 
 void DaemonService::take(Session session, wire::DaemonMessage message) {
@@ -184,6 +207,7 @@ void DaemonService::take(Session session, wire::DaemonMessage message) {
 void DaemonService::take_published(const wire::PublishRequest& request) {
   watch_.published(request.progress, raw_now());
   view_ = request;
+  unasked_ = view_.unasked;
   if (view_.votes_under) votes_under_ = view_.votes_under;
   daemon_levels_ = view_.speaks;
   if (view_.majority.directory != 0) majority_ = view_.majority;  // else it does not know yet

@@ -23,6 +23,8 @@ class DaemonService {
   struct Actions {
     // Why no daemon may connect now. There is always a reason while there is no volume.
     std::function<std::optional<std::string>()> refusal;
+    // That reason ends when the volume answers.
+    std::function<bool()> awaits_volume;
     std::function<std::string()> why_no_volume;
     std::function<std::vector<wire::KeeperTrouble>()> troubles;
     std::function<void()> beat_now;
@@ -57,7 +59,7 @@ class DaemonService {
   // The rest needs a volume.
 
   // Takes from the slot, as found, what an earlier keeper's daemon had published.
-  void recall(const disk::CellExtents& slot, const Identity& identity);
+  void recall(const Joined& joined, const Identity& identity);
   // Drops a daemon that was told of another volume or incarnation.
   void on_joined();
   void watch(Instant now);
@@ -75,6 +77,7 @@ class DaemonService {
   DaemonServer::Handler handler();
   wire::KeeperMessage hello(const wire::Hello& hello, std::int32_t pid);
   [[nodiscard]] wire::ReadyMessage ready() const;
+  [[nodiscard]] std::optional<wire::ReadyMessage> last_joined() const;
   void tell_rights(Session session);
   void tell_troubles(Session session);
   void take(Session session, wire::DaemonMessage message);
@@ -86,6 +89,8 @@ class DaemonService {
   void start_write(Session session, wire::WriteRequest request);
 
   const Options& options_;
+  Bits128 boot_id_;
+  const disk::CellCopies& copies_;
   Lease& lease_;
   OwnCells& cells_;
   Actions actions_;
@@ -102,7 +107,9 @@ class DaemonService {
   bool grants_only_{false};    // the connected daemon gets no access to the volume, and no epoch
   wire::PublishRequest view_;  // of the connected daemon; all zero without one
 
-  MajorityTerms majority_;  // of the last daemon, so that the next one can go on in an outage
+  // Of the last daemon, so that the next one can go on in an outage.
+  MajorityTerms majority_;
+  std::vector<HostId> unasked_;
   std::optional<Levels> daemon_levels_;
   // What the slot states of the quorum device's vote; none: the volume was not joined yet.
   std::optional<LockVersion> votes_under_;

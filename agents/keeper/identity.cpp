@@ -1,13 +1,8 @@
 #include "agents/keeper/identity.hpp"
 
-#include <fcntl.h>
-#include <sys/file.h>
 #include <sys/random.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
-#include <cerrno>
-#include <cstring>
 #include <fstream>
 #include <sstream>
 
@@ -21,10 +16,6 @@ namespace {
 constexpr const char* kStaysUp = "stays-up";
 
 std::string kept_path(const std::string& run_dir) { return run_dir + "/incarnation"; }
-
-std::string cannot(const std::string& what, const std::string& path) {
-  return "cannot " + what + " " + path + ": " + std::strerror(errno);
-}
 
 }  // namespace
 
@@ -110,20 +101,6 @@ Bits128 random_bits() {
   WARDOM_CHECK(::getrandom(bits.bytes.data(), bits.bytes.size(), 0) ==
                static_cast<ssize_t>(bits.bytes.size()));
   return bits;
-}
-
-Result<void> claim_run_dir(const std::string& run_dir) {
-  if (::mkdir(run_dir.c_str(), 0711) != 0 && errno != EEXIST)
-    return failure(cannot("create", run_dir));
-  const auto path = run_dir + "/keeper.lock";
-  // The descriptor stays open on purpose: the kernel releases the lock with the process, that is,
-  // after its last I/O has ended.
-  const int fd = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-  if (fd < 0) return failure(cannot("create", path));
-  if (::flock(fd, LOCK_EX | LOCK_NB) != 0)
-    return failure("another wardom-keeper uses " + run_dir +
-                   ", or a killed one still waits for the storage; there can be one at a time");
-  return success();
 }
 
 }  // namespace wardom::keeper

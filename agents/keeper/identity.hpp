@@ -44,8 +44,4 @@ Result<void> save_daemon(const std::string& run_dir, const KeptDaemon& kept);
 
 Bits128 random_bits();
 
-// Makes the run directory and takes its lock, for the life of the process: a second keeper of the
-// same host, or one whose predecessor still hangs in the kernel, is refused.
-Result<void> claim_run_dir(const std::string& run_dir);
-
 }  // namespace wardom::keeper

@@ -501,6 +501,12 @@ std::optional<Levels> speaks_found(const disk::CellExtents& slot, const Bits128&
   return same ? std::optional(found.speaks) : std::nullopt;
 }
 
+std::optional<Slot> own_slot_found(const Joined& joined) {
+  const auto found = newest(joined.slot);
+  const bool own = found.state == ExtentState::valid && found.incarnation == joined.incarnation;
+  return own ? std::optional(found.slot) : std::nullopt;
+}
+
 LockVersion votes_found(const disk::CellExtents& slot, const Bits128& boot_id) {
   const auto found = newest(slot);
   const bool same = found.state == ExtentState::valid && found.slot.boot_id == boot_id;

@@ -59,6 +59,9 @@ std::string held_text(const VolumeState& state);
 // machine.
 std::optional<Levels> speaks_found(const disk::CellExtents& slot, const Bits128& machine_id);
 
+// nullopt: the slot, as found, is not of the incarnation that has joined.
+std::optional<Slot> own_slot_found(const Joined& joined);
+
 // What the slot, as found, states of the quorum device's vote: corosync may have kept that of this
 // boot. After another boot there is none.
 LockVersion votes_found(const disk::CellExtents& slot, const Bits128& boot_id);

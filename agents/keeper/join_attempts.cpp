@@ -6,12 +6,18 @@
 
 namespace wardom::keeper {
 
-JoinAttempts::JoinAttempts(const Options& options, const Identity& identity,
+JoinAttempts::JoinAttempts(const Options& options, const Identity& identity, RunLock& lock,
                            disk::Completions& completions, std::function<void(JoinResult)> done)
-    : options_(options), identity_(identity), completions_(completions), done_(std::move(done)) {}
+    : options_(options),
+      identity_(identity),
+      lock_(lock),
+      completions_(completions),
+      done_(std::move(done)) {}
 
 void JoinAttempts::tick(Instant now) {
   if (joining_ || now < next_) return;
+  if (!lock_.try_to_hold()) return retry("the previous wardom-keeper's I/O hangs in the storage");
+  if (!std::exchange(locked_, true)) opened_ = disk::raw_now();
   next_ = now + backoff_;
   auto work = [this] {
     auto result = std::make_shared<JoinResult>(join(options_, identity_, stop_));
@@ -33,7 +39,7 @@ void JoinAttempts::retry(const std::string& why) {
   trouble_.present(why + "; tries again", disk::raw_now());
   next_ = disk::raw_now() + backoff_;
   // Where the volume was in use before, the window of a lease runs: what comes late costs guests.
-  const bool again = !used_.empty();
+  const bool again = !used_.empty() || !locked_;
   backoff_ = std::min(backoff_ * 2, again ? options_.disk_interval : kJoinBackoffMax);
 }
 

@@ -10,6 +10,7 @@
 
 #include "agents/keeper/join.hpp"
 #include "agents/keeper/log.hpp"
+#include "agents/keeper/run_lock.hpp"
 #include "libha/adapters/volume/disk/lane.hpp"
 
 namespace wardom::keeper {
@@ -20,8 +21,8 @@ inline constexpr Duration kJoinBackoffMax = std::chrono::seconds{1};
 class JoinAttempts {
  public:
   // `done` gets each attempt's result, and calls retry() or succeeded() unless the keeper ends.
-  JoinAttempts(const Options& options, const Identity& identity, disk::Completions& completions,
-               std::function<void(JoinResult)> done);
+  JoinAttempts(const Options& options, const Identity& identity, RunLock& lock,
+               disk::Completions& completions, std::function<void(JoinResult)> done);
 
   // Only while there is no volume.
   void tick(Instant now);
@@ -42,6 +43,8 @@ class JoinAttempts {
  private:
   const Options& options_;
   const Identity& identity_;
+  RunLock& lock_;
+  bool locked_{false};
   disk::Completions& completions_;
   std::function<void(JoinResult)> done_;
   disk::Lane lane_{"join", 1, 2};

@@ -15,8 +15,8 @@ namespace wardom::keeper {
 
 using disk::raw_now;
 
-Keeper::Keeper(Options options, Identity identity)
-    : options_(std::move(options)), identity_(identity) {}
+Keeper::Keeper(Options options, Identity identity, RunLock lock)
+    : options_(std::move(options)), identity_(identity), lock_(std::move(lock)) {}
 
 int Keeper::run() {
   if (auto ok = daemon_.server().listen(options_.socket); !ok) {
@@ -29,10 +29,12 @@ int Keeper::run() {
     if (const auto told = proc::notify("READY=1"); !told)
       log(Severity::warning, told.error().message);
   while (!stop_.exit_code()) {
+    lease_.set_watchdog_shared(!lock_.held());
     wait(next_deadline());
     tick(raw_now());
   }
   if (lease_.idle()) stop_.disarm();
+  lease_.close_watchdog();
   joins_.stop();
   daemon_.server().stop();
   return *stop_.exit_code();
@@ -97,7 +99,10 @@ void Keeper::tick(Instant now) {
   cells_.settle_doubts(now);
   daemon_.watch(now);
   // Not once the hardware has the word: this end could close the watchdog, and closing feeds.
-  if (stop_.stops_by() && !lease_.ended() && (at_rest() || now >= *stop_.stops_by())) stop_.end(0);
+  // In an outage the I/O does not end, and only a successor can have the lease extended.
+  if (stop_.stops_by() && !lease_.ended() &&
+      (at_rest() || now >= *stop_.stops_by() || lease_.needs_grants(now)))
+    stop_.end(0);
   if (stop_.exit_code()) return;
   if (reopen_if_due(now)) return;
   if (renew_ && begin_new_incarnation(now)) return;
@@ -169,7 +174,7 @@ void Keeper::fatal(const std::string& why) {
 
 void Keeper::take(JoinResult result) {
   if (const auto* refused = std::get_if<JoinRefused>(&result)) {
-    if (!refused->blank || joins_.used().empty()) return fatal(refused->why);
+    if (!refused->blank || (joins_.used().empty() && !lease_.runs())) return fatal(refused->why);
     // Back from an outage, and empty. An exit would end the ride-out, and reset every host.
     rollback_.on_superblocks(false, raw_now());
     return joins_.retry(options_.volume_path + ": was wiped; run `wardomctl volume restore`");
@@ -179,18 +184,13 @@ void Keeper::take(JoinResult result) {
   const auto& joined = std::get<Joined>(result);
   const auto& g = joined.volume->geometry();
   // A lease rests if the slot says so: an earlier keeper may have got no further than that.
-  if (const auto own = wire::choose(joined.slot.twins[0], joined.slot.twins[1]); own.twin) {
-    const auto& extent = joined.slot.twins[own.twin->value];
-    const auto slot = wire::decode_slot(extent.payload, extent.head.level);
-    if (slot && slot.value().held != 0 && extent.head.incarnation == joined.incarnation)
-      lease_.rest(raw_now());
-  }
+  if (const auto own = own_slot_found(joined); own && own->held != 0) lease_.rest(raw_now());
   if (!lease_.begin(std::chrono::milliseconds{g.t_f_ms},
                     std::chrono::milliseconds{g.l_late_ms}, joined.incarnation,
                     joined.stays_up))
     return fatal(options_.volume_path + ": its T_F is another one than that of the lease that this "
                  "host holds; it was formatted or replaced under a living cluster");
-  daemon_.recall(joined.slot, identity_);
+  daemon_.recall(joined, identity_);
   options_.volume_path = joined.path;
   options_.held_for.reset();
   const auto used = rollback_.on_join(g, joined.path, joined.slot, joins_.used(), raw_now());
@@ -509,8 +509,8 @@ bool Keeper::reopen_if_due(Instant now) {
 // --- what its parts ask
 
 DaemonService::Actions Keeper::daemon_actions() {
-  return {[this] { return refusal(); }, [this] { return joins_.why(); },
-          [this] { return troubles(); },
+  return {[this] { return refusal(); }, [this] { return awaits_volume(); },
+          [this] { return joins_.why(); }, [this] { return troubles(); },
           [this] {
             if (running_ && !stop_.leaves_by()) beat_now();
           },
@@ -526,6 +526,11 @@ std::optional<std::string> Keeper::refusal() const {
   if (!hold_.may_serve() || hold_.must_reopen())
     return "no volume yet: the first heartbeat is being written";
   return std::nullopt;
+}
+
+bool Keeper::awaits_volume() const {
+  if (!running_) return true;
+  return !stop_.begun() && !running_->contested_until && !hold_.moved() && !hold_.held();
 }
 
 std::string Keeper::why_no_volume() const {

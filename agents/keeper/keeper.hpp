@@ -18,7 +18,7 @@ inline constexpr std::size_t kMaxReadBacks = 2;
 
 class Keeper {
  public:
-  Keeper(Options options, Identity identity);
+  Keeper(Options options, Identity identity, RunLock lock);
   // Until SIGTERM or SIGINT (0), or until the heartbeat may not be kept (1).
   int run();
 
@@ -80,6 +80,7 @@ class Keeper {
 
   DaemonService::Actions daemon_actions();
   std::optional<std::string> refusal() const;
+  bool awaits_volume() const;
   std::string why_no_volume() const;
   std::vector<wire::KeeperTrouble> troubles() const;
   void accept_survey();
@@ -87,8 +88,9 @@ class Keeper {
 
   Options options_;
   Identity identity_;
+  RunLock lock_;
   disk::Completions completions_;
-  JoinAttempts joins_{options_, identity_, completions_,
+  JoinAttempts joins_{options_, identity_, lock_, completions_,
                  [this](JoinResult result) { take(std::move(result)); }};
   // One read-back may be stuck while another asks whether the storage answers.
   disk::Lane read_backs_{"read-back", kMaxReadBacks, kMaxReadBacks};

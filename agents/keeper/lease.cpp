@@ -1,5 +1,7 @@
 #include "agents/keeper/lease.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <sstream>
 
@@ -23,6 +25,27 @@ using disk::raw_now;
 
 std::string ms_text(Duration d) { return std::to_string(whole_ms(d)) + " ms"; }
 
+void write_ride(std::ostream& out, const Ride::Kept& ride) {
+  out << "ride " << ride.rides_out << ' ' << ride.majority.timeout_ms << ' '
+      << ride.majority.directory << ' ' << ride.granted_by_all.since_boot.count() << ' '
+      << ride.unasked.size();
+  for (const HostId host : ride.unasked) out << ' ' << host.value;
+  out << " end\n";
+}
+
+std::optional<Ride::Kept> read_ride(std::istream& in) {
+  Ride::Kept ride;
+  std::int64_t granted = 0;
+  std::size_t unasked = 0;
+  in >> ride.rides_out >> ride.majority.timeout_ms >> ride.majority.directory >> granted >> unasked;
+  if (!in || granted < 0 || unasked > kMaxUnasked) return std::nullopt;
+  ride.granted_by_all = Instant{Duration{granted}};
+  ride.unasked.resize(unasked);
+  for (HostId& host : ride.unasked) in >> host.value;
+  std::string end;
+  return in >> end && end == "end" ? std::optional(ride) : std::nullopt;
+}
+
 }  // namespace
 
 std::string encode_window(const KeptWindow& w) {
@@ -35,6 +58,8 @@ std::string encode_window(const KeptWindow& w) {
        << w.timeout.count() << ' '
        << w.disarmed << ' ' << w.ladder.rests << " end\n"
        << (w.ladder.idle ? "idle\n" : "");  // the first release reads no further than `end`
+  // A keeper that does not know this line drops it, so it is never older than a heartbeat.
+  if (w.ride) write_ride(text, *w.ride);
   return text.str();
 }
 
@@ -51,8 +76,10 @@ std::optional<KeptWindow> decode_window(const std::string& text, const Bits128& 
   if (!bits || *bits != boot_id || t_f <= 0 || submitted < 0 || granted < 0 || timeout < 0 ||
       end != "end")
     return std::nullopt;
-  std::string more;
-  w.ladder.idle = (in >> more) && more == "idle";
+  for (std::string more; in >> more;) {
+    if (more == "idle") w.ladder.idle = true;
+    if (more == "ride") w.ride = read_ride(in);
+  }
   w.boot_id = *bits;
   w.t_f = Duration{t_f};
   w.ladder.submitted = Instant{Duration{submitted}};
@@ -96,6 +123,7 @@ void Lease::resume(Instant now) {
   ladder_.emplace(kept.t_f);
   ladder_->resume(kept.ladder, now);
   rest_kept_ = kept.ladder.rests;
+  if (kept.ride) ride_.emplace(options_.ride_out, kept.t_f).resume(*kept.ride);
   const auto own = load_incarnation(options_.run_dir, boot_id_);
   stays_up_ = options_.stay_up && own && own->stays_up;
   if (ladder_->kept().killing && !ladder_->released())
@@ -139,7 +167,19 @@ bool Lease::begin(Duration t_f, Duration late, const Incarnation& incarnation, b
 }
 
 void Lease::submitted(Instant at, const Slot& slot) {
+  const auto before = ride_terms();
   if (ride_) ride_->submitted(at, slot.unasked, slot.majority);
+  keep_if_changed(before);
+}
+
+// None if others may read another slot than was written.
+std::optional<Ride::Kept> Lease::ride_terms() const {
+  return ride_ && ladder_->has_lease() && !ladder_->distrusted() ? ride_->kept() : std::nullopt;
+}
+
+// A successor must not take grants on terms that no longer hold.
+void Lease::keep_if_changed(const std::optional<Ride::Kept>& terms) {
+  if (terms && terms != ride_terms() && !keep()) ::unlink((options_.run_dir + "/window").c_str());
 }
 
 std::optional<Instant> Lease::asks_from() const {
@@ -197,7 +237,9 @@ void Lease::acknowledged(Instant submitted, Instant now, bool may_begin) {
 }
 
 void Lease::read_back(bool good, Instant issued) {
+  const auto before = ride_terms();
   if (ladder_) ladder_->read_back(good, issued);
+  keep_if_changed(before);
 }
 
 // Kept last: a keeper that starts in between takes the rungs, and rests again with its own slot.
@@ -252,7 +294,8 @@ bool Lease::disarm() {
   const auto keep_left = [&](bool disarmed) {
     return proc::swap_file(
         options_.run_dir + "/window",
-        encode_window({boot_id_, ladder_->window(), ladder_->kept(), timeout_, disarmed}));
+        encode_window({boot_id_, ladder_->window(), ladder_->kept(), timeout_, disarmed,
+                       ride_terms()}));
   };
   if (auto kept = keep_left(true); !kept) {
     log(Severity::error, kept.error().message + ": the watchdog stays armed, and resets this host");
@@ -278,7 +321,7 @@ bool Lease::disarm() {
 // next keeper writes a heartbeat, others may have called this incarnation released.
 void Lease::stop_unleased() {
   if (watchdog_ == nullptr || stopped()) return;
-  if (!watchdog_->facts().nowayout) {
+  if (!watchdog_->facts().nowayout && !shared_) {
     if (idle() ? disarm() : leave()) watchdog_ = nullptr;
     return;
   }
@@ -287,6 +330,12 @@ void Lease::stop_unleased() {
     lengthened_ = set.value();
   else
     log(Severity::error, set.error().message);
+}
+
+void Lease::close_watchdog() {
+  if (watchdog_ == nullptr || watchdog_->descriptor() < 0) return;
+  feeder_->stop(Lapse::left);
+  ::close(watchdog_->descriptor());
 }
 
 std::optional<Lease::Reset> Lease::reset_after() const {
@@ -596,7 +645,7 @@ bool Lease::keep() {
   const auto kept = proc::swap_file(
       options_.run_dir + "/window",
       encode_window({boot_id_, ladder_->window(), ladder_->kept(), timeout_,
-                     idle() && watchdog_ == nullptr}));
+                     idle() && watchdog_ == nullptr, ride_terms()}));
   if (!kept) {
     keep_trouble_.present(kept.error().message + ": a restarted keeper could not feed on",
                           raw_now());

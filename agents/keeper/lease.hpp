@@ -41,6 +41,7 @@ struct KeptWindow {
   // What the watchdog was asked for, at most; W was published for that. Zero: none was opened.
   Duration timeout{};
   bool disarmed{false};  // by a keeper that left or stopped: the watchdog resets nobody
+  std::optional<Ride::Kept> ride{};
 };
 std::string encode_window(const KeptWindow& window);
 // nullopt: malformed, or another boot's.
@@ -77,6 +78,10 @@ class Lease {
   // The keeper stops while the window rests or the host is idle: disarms the watchdog, or gives
   // one that cannot be disarmed its longest timeout.
   void stop_unleased();
+  // A killed keeper whose I/O hangs has the watchdog open too, so no close of this one disarms it.
+  void set_watchdog_shared(bool shared) { shared_ = shared; }
+  // What the process's end would do, which hanging I/O can put off.
+  void close_watchdog();
   // The slot says, acknowledged, that this host is idle: the window's end does not reset it.
   void begin_idle(Instant now);
   // Before a heartbeat publishes the lease again. False: the host stays idle.
@@ -135,6 +140,8 @@ class Lease {
   std::optional<Instant> asks_from() const;
   Result<Duration> worst_of(const port::WatchdogFacts& facts);
   void take(std::unique_ptr<port::Watchdog> watchdog, bool fresh);
+  std::optional<Ride::Kept> ride_terms() const;
+  void keep_if_changed(const std::optional<Ride::Kept>& terms);
   bool keep();
   bool disarm();
   bool stopped() const { return feeder_ != nullptr && feeder_->lapse() == Lapse::left; }
@@ -162,6 +169,7 @@ class Lease {
   bool other_kernel_{false};                    // than W was measured under
   std::uint64_t told_failures_{0};
   Rung told_rung_{Rung::no_window};
+  bool shared_{false};
   bool on_grants_{false};
   // The run directory may say that it rests. A successor would rely on that: nothing is published.
   bool rest_kept_{false};

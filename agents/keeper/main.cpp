@@ -8,6 +8,7 @@
 
 #include "agents/keeper/join.hpp"
 #include "agents/keeper/keeper.hpp"
+#include "agents/keeper/launcher.hpp"
 #include "agents/keeper/run_versions.hpp"
 #include "libha/core/base/check.hpp"
 
@@ -16,6 +17,7 @@ int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);  // a log whose reader is gone
   const auto stops = stop_signals();
   WARDOM_CHECK(::pthread_sigmask(SIG_BLOCK, &stops, nullptr) == 0);
+  if (std::getenv(kForkVariable) != nullptr) fork_keeper();
   // One arena for all threads: they allocate little, and each arena of its own costs memory.
   mallopt(M_ARENA_MAX, 1);
   // Whatever it may need when the storage is gone has to be in memory by then. Stacks are small
@@ -38,7 +40,7 @@ int main(int argc, char** argv) {
     log(Severity::warning, "cannot lock its memory (CAP_IPC_LOCK, LimitMEMLOCK=infinity): a host "
                            "that swaps may be reset");
   const auto identity = wardom::proc::read_identity();
-  const auto claimed = claim_run_dir(options.run_dir);
+  auto claimed = RunLock::claim(options.run_dir);
   if (!identity || !claimed) {
     log(Severity::error, !identity ? identity.error().message : claimed.error().message);
     return 1;
@@ -51,7 +53,7 @@ int main(int argc, char** argv) {
   keep_id(options, identity.value().boot_id);
   // Never destroyed: a thread that is stuck in the storage may use it until the very end, and must
   // not be waited for.
-  auto* const keeper = new Keeper(options, identity.value());
+  auto* const keeper = new Keeper(options, identity.value(), std::move(claimed).value());
   const int code = keeper->run();
   log_lines().drain(std::chrono::milliseconds{200});  // its last lines say whether a reset follows
   std::_Exit(code);

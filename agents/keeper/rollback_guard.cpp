@@ -192,7 +192,7 @@ std::vector<wire::Extent> RollbackGuard::to_rewrite() {
 std::vector<wire::KeeperTrouble> RollbackGuard::troubles(Instant now) const {
   if (wiped_)
     return {{"the state volume was wiped or overwritten: guests run on, and none is recovered",
-             "run `wardomctl volume restore` on one host, and restart no wardom-keeper before"}};
+             "run `wardomctl volume restore` on one host"}};
   std::string names;
   std::size_t count = 0;
   for (const auto& [cell, since] : lost_)

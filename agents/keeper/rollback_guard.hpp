@@ -45,6 +45,7 @@ class RollbackGuard {
   // The copies of own cells that were lost, each once, until a read shows it lost again.
   std::vector<wire::Extent> to_rewrite();
 
+  const disk::CellCopies& copies() const { return copies_; }
   std::vector<wire::KeeperTrouble> troubles(Instant now) const;
 
  private:

@@ -119,12 +119,14 @@ bool StopSequence::may_leave() const {
 // guest has run in this boot: what one has left in the kernel may go to its disk at any time, and
 // others count on a reset in time.
 bool StopSequence::shuts_down() const {
-  if (daemon_.connected() || !proc::system_stops(std::chrono::seconds{2}).value_or(false))
-    return false;
-  return daemon_.guests().trouble().empty() &&
-         std::ranges::all_of(daemon_.guests().guests(), [](const ListedGuest& one) {
-           return !one.start && one.process.pid == 0 && proc::left_of(one.guest).why.empty();
-         });
+  const auto& listed = daemon_.guests().guests();
+  const auto never_ran = [](const ListedGuest& one) { return !one.start && one.process.pid == 0; };
+  const auto is_gone = [](const ListedGuest& one) { return proc::left_of(one.guest).why.empty(); };
+  // The slow questions come last: a restart in an outage has little time.
+  return !daemon_.connected() && daemon_.guests().trouble().empty() &&
+         std::ranges::all_of(listed, never_ran) &&
+         proc::system_stops(std::chrono::seconds{2}).value_or(false) &&
+         std::ranges::all_of(listed, is_gone);
 }
 
 }  // namespace wardom::keeper

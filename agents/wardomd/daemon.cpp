@@ -23,6 +23,7 @@
 #include "agents/wardomd/settings.hpp"
 #include "agents/wardomd/status_feature.hpp"
 #include "agents/wardomd/timeline_feature.hpp"
+#include "libha/adapters/host/journal/journal_file.hpp"
 #include "libha/adapters/host/probes/load.hpp"
 #include "libha/features/access/roles.hpp"
 #include "libha/features/loop_link.hpp"
@@ -134,11 +135,25 @@ void Daemon::Impl::make_loop(const ClusterKey& key) {
   events.relay_request = [this](const auto& request) { relay_->on_request(request); };
   events.relay_reply = [this](const auto& reply) { relay_->on_reply(reply); };
   for (auto* feature : features_) feature->subscribe(events);
+  const auto settings = settings_of(options_.config, context_.self);
+  const JournalFile file(context_.run_dir() / "journal",
+                         {settings.identity.boot_id, settings.self, settings.domain});
+  events.journal = [this, file, failed = false](const core::BootJournal& journal) mutable {
+    const auto stored = file.store(journal);
+    if (!std::exchange(failed, !stored) && !stored)
+      journal_.write(core::Severity::warning,
+                     stored.error().message + "; make room there before wardomd is restarted");
+    return !failed;
+  };
   loop_ = std::make_unique<runtime::Loop>(
-      runtime::LoopOptions{settings_of(options_.config, context_.self), key, files_.next_key(),
-                           files_.key_store(), status_.overview().run()},
+      runtime::LoopOptions{settings, key, files_.next_key(), files_.key_store(),
+                           status_.overview().run()},
       runtime::Clock{read_clocks}, adapters_.ports(), std::move(events));
   context_.loop = loop_.get();
+  if (const auto kept = file.load(); !kept)
+    journal_.write(core::Severity::warning, kept.error().message + "; wardomd starts without it");
+  else if (kept.value())
+    loop_->recall(*kept.value());
   for (const auto& step : timeline_.archive().load()) {
     loop_->remember(step);
     // This host may have booted since.

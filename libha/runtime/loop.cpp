@@ -150,6 +150,21 @@ Loop::Loop(LoopOptions options, Clock clock, Ports ports, LoopEvents events)
             options_.key, options_.next_key, options_.key_store),
       devices_(options_.member.self, options_.member.members) {}
 
+void Loop::recall(const core::BootJournal& journal) {
+  member_.recall(journal, clock_.now().at);
+  journal_.level = journal.level;
+  journal_.volume = journal.volume;
+}
+
+// To this daemon's first volume alone: after a change, it knows the incarnations of two.
+void Loop::bind_journal(const Bits128& volume) {
+  if (std::exchange(journal_bound_, true)) return;
+  const auto before = std::exchange(journal_.volume, volume);
+  if (before == volume || before.is_zero()) return;
+  member_.forget_recalled();
+  journal_.level = {};
+}
+
 void Loop::turn(std::span<const Arrival> arrivals) {
   const core::Now now = clock_.now();
   auto& orders = orders_;
@@ -158,6 +173,7 @@ void Loop::turn(std::span<const Arrival> arrivals) {
     for (const auto& input : std::exchange(own_inputs_, {})) member_.step(input, now, orders);
   for (const auto& arrival : arrivals) take(arrival, now, orders);
   member_.tick(now, orders);
+  keep_journal(orders, now.at);
   carry_out(orders, now);
   if (keys_.busy()) change_keys(now);
   if (devices_.busy()) ask_about_devices(now);
@@ -168,6 +184,7 @@ void Loop::take(const Arrival& arrival, core::Now now, core::Orders& orders) {
   std::visit(
       Overload{
           [&](const port::VolumeReady& ready) {
+            bind_journal(ready.geometry.volume_uuid);
             decision_capacity_ = wire::extent_payload(ready.geometry.decision_blocks);
             table_capacity_ = wire::extent_payload(ready.geometry.table_blocks);
             ballot_base_ =
@@ -511,6 +528,15 @@ void Loop::ask_about_devices(core::Now now) {
   const auto news = devices_.tick(now.at);
   for (const auto& ask : news.asks) send_to_ring(ask);
   for (const auto& ended : news.ended) events_.device_round(ended);
+}
+
+// Only a beat, the slot or a table can make others rely on what it says.
+void Loop::keep_journal(const core::Orders& orders, Instant now) {
+  if (!events_.journal || (orders.beats.empty() && orders.publish.empty() && orders.tables.empty()))
+    return;
+  member_.write(journal_, now);
+  if (journal_ == stored_journal_) return;
+  stored_journal_ = events_.journal(journal_) ? std::optional(journal_) : std::nullopt;
 }
 
 // Durable writes first, then beats, power requests, reads, guests, words to peers and people. What

@@ -75,6 +75,8 @@ struct LoopEvents {
   // Optional: the course of this host's outgoing migrations.
   std::function<void(const core::MigrationEvent&)> migration;
   std::function<void(const core::MigrationProgress&)> migration_progress;
+  // Optional. When it returns, the next daemon of this boot finds this journal (true), or none.
+  std::function<bool(const core::BootJournal&)> journal;
 };
 
 struct LoopOptions {
@@ -96,8 +98,9 @@ class Loop {
  public:
   Loop(LoopOptions options, Clock clock, Ports ports, LoopEvents events);
 
-  // A step that an earlier daemon has kept. Before the first turn.
+  // What an earlier daemon has kept. Before the first turn.
   void remember(const wire::StepMessage& step) { book_.learn(step); }
+  void recall(const core::BootJournal& journal);
   void turn(std::span<const Arrival> arrivals);
   // When turn() must run again although nothing arrived.
   Instant deadline() const {
@@ -139,6 +142,8 @@ class Loop {
   void take_other_level(const port::Datagram& datagram, core::Now now, core::Orders& orders);
   void take_ring(const port::RingMessage& message, core::Now now, core::Orders& orders);
   core::CellSeen decode(Ticket ticket, const port::CellRead& read);
+  void bind_journal(const Bits128& volume);
+  void keep_journal(const core::Orders& orders, Instant now);
   void carry_out(core::Orders& orders, core::Now now);
   bool may_act() const;
   void write_records(const core::Orders& orders);
@@ -159,6 +164,9 @@ class Loop {
   DeviceRounds devices_;
   core::Orders orders_;   // of this turn
   wire::Bytes datagram_;  // the last one sent: room for the next
+  core::BootJournal journal_;
+  std::optional<core::BootJournal> stored_journal_;
+  bool journal_bound_{false};
   RecordBook book_;
   Refusals refusals_;
   Pace pace_;

@@ -49,7 +49,7 @@ def specification(lab: Lab, host: Host) -> dict[str, dict]:
         "virtproxyd": service(["virtproxyd"]),
         "virtstoraged": service(["virtstoraged"]),
         "keeper": service(unit_command(lab, "wardom-keeper"), ["volume"], restart=True,
-                          nice=unit_nice(lab, "wardom-keeper")),
+                          env={"WARDOM_KEEPER_FORK": "1"}, nice=unit_nice(lab, "wardom-keeper")),
         "wardomd": service(unit_command(lab, "wardomd"), ["corosync", "libvirtd"], restart=True,
                            nice=unit_nice(lab, "wardomd")),
         "pacemaker": service(["pacemakerd"], [

@@ -7,6 +7,7 @@ in the host's lab directory: one JSON object per connection, one JSON object bac
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import shutil
@@ -34,6 +35,20 @@ def mounted(path: str) -> bool:
     """Never by stat(): that would hang when the storage does."""
     with open("/proc/self/mountinfo", encoding="utf-8") as table:
         return any(line.split()[4] == path for line in table)
+
+
+def worker_of(pid: int) -> int:
+    """The keeper behind its launcher; else that process itself."""
+    def stat(process: Path) -> tuple[str, int]:
+        try:
+            name, _, rest = (process / "stat").read_text().partition("(")[2].rpartition(")")
+            return name, int(rest.split()[1])
+        except (OSError, IndexError):
+            return "", 0
+
+    if stat(Path(f"/proc/{pid}"))[0] != "wardom-launcher":
+        return pid
+    return next((int(one.name) for one in Path("/proc").glob("[0-9]*") if stat(one)[1] == pid), pid)
 
 
 def listening(name: str) -> bool:
@@ -138,8 +153,8 @@ class Service:
             self.changed.notify_all()
             if not self.process:
                 return None
-            for number in (signal.SIGTERM, signal.SIGCONT):
-                self.process.send_signal(number)
+            self.process.terminate()
+            self.signal(signal.SIGCONT)
             if self.changed.wait_for(lambda: self.process is None, STOP_LIMIT_S):
                 return None
             self.process.kill()
@@ -152,7 +167,8 @@ class Service:
                 return  # it may have ended since the caller looked, and then hangs no more
             if not self.process:
                 raise ValueError(f"service {self.name} does not run")
-            self.process.send_signal(number)
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(worker_of(self.process.pid), number)
             if number == signal.SIGKILL:
                 process = self.process
                 self.changed.wait_for(lambda: self.process is not process, STOP_LIMIT_S)
@@ -161,7 +177,7 @@ class Service:
         with self.changed:
             running = self.process is not None
             return {"running": running, "wanted": self.wanted, "ready": self.is_ready(),
-                    "inner_pid": self.process.pid if self.process else None,
+                    "inner_pid": worker_of(self.process.pid) if self.process else None,
                     "starts": self.starts, "last_exit": self.exit}
 
     def is_ready(self) -> bool:

@@ -191,8 +191,12 @@ def storage_pause(cluster: Cluster) -> Times:
     pause_s = sum(self_fence_s(cluster)) + MARGIN_S
     with undisturbed(cluster):
         progress(f"the storage stands still for {pause_s} s")
+        host = owner(cluster)
         cluster.storage.monitor("stop")
         try:
+            sleep_without_reset(cluster, MARGIN_S)
+            host.run(f"systemctl restart {' '.join(DAEMONS)}")
+            cluster.other(host).run("pkill -KILL -x wardom-keeper")
             sleep_without_reset(cluster, pause_s)
         finally:
             cluster.storage.monitor("cont")

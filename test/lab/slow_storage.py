@@ -74,7 +74,8 @@ class LostWrites(DefaultSettings):
             self.await_problem(host, ("keeper-trouble", "volume-unusable"), "was wiped")
         for action in ("stop", "start"):
             self.cluster.lab("service", "n2", "wardomd", action)
-        self.quiet_watch(T_F_S)
+        self.cluster.kill_service("n1", "keeper")
+        self.quiet_watch(2 * T_F_S)
         self.assertIn("the superblocks", self.cluster.must("n3", "wardomctl", "volume", "restore"))
         eventually("no host has a problem",
                    lambda: not any(self.cluster.problems(host) for host in self.cluster.host_names),

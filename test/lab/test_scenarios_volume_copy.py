@@ -82,6 +82,11 @@ class HostOnACopy(HeldVolume):
             eventually(f"n3 says that {host} may use a copy", lambda: self.why_names_a_copy(host),
                        explain=lambda: self.cluster.must("n3", "wardomctl", "why", host))
 
+        for host in self.cluster.host_names:
+            self.cluster.must(host, "systemctl", "restart", "wardomd")
+            self.await_problem(host, "volume-damaged", "uses a copy")
+        self.quiet_watch(TAKEOVER_S)
+
         # The BMC proves the lock's owner dead on both volumes.
         dead, other = RUNNING if self.cluster.status("n1")["decider"] == "n1" else RUNNING[::-1]
         guests = self.guests_of(dead)

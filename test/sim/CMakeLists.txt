@@ -46,6 +46,7 @@ sim_scenarios(quiet quiet.cpp 60)
 sim_scenarios(isolation isolation.cpp 60)
 sim_scenarios(outage outage.cpp 120)
 sim_scenarios(harm harm_scenarios.cpp 120)
+sim_scenarios(restart restart_scenarios.cpp 120)
 sim_scenarios(lone_host lone_host_scenarios.cpp 120)
 sim_scenarios(quorum quorum_scenarios.cpp 60)
 sim_scenarios(takeover takeover.cpp 60)
@@ -90,6 +91,8 @@ sim_no_alarm(unprotect_unanswered 101000005 power-cut/1/1/0/100000/4100000
 sim_no_alarm(definition_lands_late 101000005 volume-outage/1/1/0/1000000/18000000
   redefine/1/1/0/1100000/100000 storage-stall/2/1/0/1200000/500000
   start-slow/2/1/0/12000000/8000000)
+sim_no_alarm(stop_while_served_for_grants "250;--hosts;2" keeper-restart/2/2/0/1641517/256745
+  keeper-restart/2/1/0/6181081/134748 keeper-restart/2/2/0/9257342/89000 power-cut/1/2/0/10159298/71000)
 sim_no_alarm(stop_as_the_volume_returns 72108570 volume-outage/3/1/0/12212038/3492024)
 sim_no_alarm(thaw_as_a_stall_is_reported_over 287004008 storage-stall/1/3/0/1879822/3894695
   storage-stall/2/3/0/1879822/4180000 storage-stall/3/1/0/1879822/16118135 hang/1/1/0/3825429/3054264)
@@ -154,6 +157,7 @@ add_test(NAME sim.upgrades COMMAND wardom-sim --upgrades --seeds 1..100000 --sec
 add_test(NAME sim.operations COMMAND wardom-sim --operations --seeds 1..100000 --seconds 15)
 add_test(NAME sim.ceph COMMAND wardom-sim --ceph --seeds 1..100000 --seconds 15)
 add_test(NAME sim.nfs COMMAND wardom-sim --nfs --seeds 1..100000 --seconds 10)
+add_test(NAME sim.restarts COMMAND wardom-sim --restarts --seeds 1..100000 --seconds 15)
 add_test(NAME sim.long COMMAND wardom-sim --seeds 1..100000 --hours 0.17 --seconds 20)
 add_test(NAME sim.domains COMMAND wardom-sim --domains --seeds 1..100000 --hours 0.17 --seconds 15)
 add_test(NAME sim.domains_operations COMMAND wardom-sim --domains --operations --seeds 1..100000
@@ -167,6 +171,6 @@ add_test(NAME sim.replay_ceph COMMAND wardom-sim --ceph
          --replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds_ceph.txt)
 add_test(NAME sim.planted COMMAND wardom-sim-planted --planted)
 set_tests_properties(sim.nfs sim.seeds sim.five_hosts sim.many_hosts sim.rollouts sim.upgrades sim.long sim.domains sim.replay sim.replay_long sim.planted
-                     sim.ceph sim.replay_ceph sim.operations sim.replay_operations sim.domains_operations
+                     sim.restarts sim.ceph sim.replay_ceph sim.operations sim.replay_operations sim.domains_operations
                      PROPERTIES LABELS "sim;fast" TIMEOUT 300)
 scale_timeouts_for_sanitizers()

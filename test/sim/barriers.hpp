@@ -59,6 +59,7 @@ enum class Barrier : std::uint8_t {
   time_to_return,         // and all guests for M after an outage in common
   majority_extends,       // and its grants extend a lease
   off_is_dated,           // an off reading stands for the requests from before it
+  boot_promises,          // a daemon without a journal takes a long grant for given
   bmc_is_own,             // a death that nobody saw needs a BMC that is shown to be the host's
   unwatched_waits_d,      // and D of silence
   word_on_earlier_boot,   // a keeper's word ends only the boots before its own

@@ -21,7 +21,7 @@ constexpr const char* kNames[] = {
     "libvirt-hang", "image-lock",
     "bmcs-swapped", "daemon-stalls", "clock-leap",
     "volume-rollback", "volume-cut", "store-stall",
-    "volume-hold", "keeper-stop", "volume-clone", "osd-cut"};
+    "volume-hold", "keeper-stop", "volume-clone", "osd-cut", "daemon-restart", "keeper-restart"};
 static_assert(std::size(kNames) == kFaultKinds);
 
 // Boundary lengths mixed with uniform ones: bugs sit on the timeouts.
@@ -85,6 +85,14 @@ void strike_machine(Domain& d, Host& h, const Fault& fault) {
       return d.on_host(h, fault.lasts / 4, [&d, &h] {
         if (h.joined) d.start_daemon(h);
       });
+    case FaultKind::daemon_restart:
+      if (!h.loop || h.frozen || h.shuts_down) return;
+      d.kill_daemon(h);
+      return d.on_host(h, fault.lasts, [&d, &h] { d.start_daemon(h); });
+    case FaultKind::keeper_restart:
+      if ((!h.keeper_up && !h.keeper_waits) || h.frozen || h.shuts_down) return;
+      d.kill_keeper(h);
+      return d.on_host(h, fault.lasts, [&d, &h] { d.start_keeper(h); });
     case FaultKind::daemon_hang:
       d.hang_daemon(h, true);
       return d.clock.in(fault.lasts, [&d, &h] { d.hang_daemon(h, false); });
@@ -487,6 +495,7 @@ std::vector<Fault> drawn(const Options& options, std::size_t round) {
   }
   draw_site_event(options, round, faults);
   draw_lone_host(options, round, faults);
+  draw_restarts(options, round, faults);
   draw_store_stall(options, round, faults);
   draw_stalls(options, round, faults);
   draw_death_in_hold(options, round, faults);

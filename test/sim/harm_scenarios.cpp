@@ -40,17 +40,6 @@ TEST_CASE("a_daemon_that_restarts_in_an_outage_asks_and_grants_again") {
   });
 }
 
-TEST_CASE("status_tells_that_a_restarted_daemon_limits_the_outage") {
-  Harm site(1, 3);
-  site.strike_now(FaultKind::volume_outage, 0, kForEver);
-  site.run_for(ms(8000));
-  CHECK_FALSE(site.limit(0));
-  site.strike_now(FaultKind::daemon_kill, 2, ms(4000));
-  site.run_for(ms(8000));
-  CHECK(site.limit(0) == kMajority);
-  CHECK(site.tells(0, "counts only towards a majority"));
-}
-
 TEST_CASE("a_majority_extends_a_lease_only_for_its_timeout") {
   Harm site(1, 3);
   site.strike_now(FaultKind::volume_outage, 0, kForEver);

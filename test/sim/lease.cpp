@@ -13,15 +13,27 @@ constexpr Duration kLook = ms(200);
 }  // namespace
 
 // A keeper starts: the window is what an earlier one of this boot has left in the run directory.
-void Domain::begin_lease(Host& host) {
+void Domain::resume_lease(Host& host) {
   keeper::Ladder ladder(options.timing.feed_window);
+  const bool forgets = options.planted == Planted::terms_forgotten && bent();
+  const auto terms =
+      host.ladder && !host.ladder->distrusted() && !forgets ? host.ride->kept() : std::nullopt;
+  if (host.ladder) ladder.resume(host.ladder->kept(), {local(host, clock.now())});
+  host.ladder = ladder;
+  host.ride.emplace(rides_out(host), options.timing.feed_window);
+  if (terms) host.ride->resume(*terms);
+}
+
+// It has joined the volume.
+void Domain::begin_lease(Host& host) {
+  if (!std::exchange(host.keeper_waits, false)) resume_lease(host);
+  auto& ladder = *host.ladder;
   const Instant now{local(host, clock.now())};
-  if (host.ladder) ladder.resume(host.ladder->kept(), now);
   if (host.released == host.incarnation && !ladder.released()) ladder.release(now);
   if (ladder.released() && host.released != host.incarnation) ladder.renew();
-  host.ladder = ladder;
-  if (host.hold.use != VolumeUse::held) host.ladder->wake(now);
-  host.ride.emplace(rides_out(host), options.timing.feed_window);
+  if (ladder.renewed() || ladder.rests())
+    host.ride.emplace(rides_out(host), options.timing.feed_window);
+  if (host.hold.use != VolumeUse::held) ladder.wake(now);
   begin_idle_gate(*this, host);
   tend_lease(host);
   read_back(host);
@@ -29,7 +41,8 @@ void Domain::begin_lease(Host& host) {
 
 // The feeding thread, up to now: it stops at the window's end, and with the keeper or the host.
 void Domain::feed(Host& host) {
-  if (!host.dog.armed || !host.keeper_up || host.frozen || !host.ladder) return;
+  const bool runs = host.keeper_up || host.keeper_waits;
+  if (!host.dog.armed || !runs || host.frozen || !host.ladder) return;
   const bool ignored = options.planted == Planted::window_ignored && bent();
   const auto until = ignored ? Time::max() : when(host, host.ladder->feed_until()) - us(20);
   host.dog.fed = std::max(host.dog.fed, std::min(clock.now(), until));
@@ -47,7 +60,8 @@ void Domain::tend_lease(Host& host) {
   ladder.stay_up(now);
   const auto rung = ladder.rung(now);
   const bool may = !options.may_suspend || options.planted == Planted::lease_with_suspend;
-  const bool knows = (!host.fresh || host.may_serve) && host.hold.use != VolumeUse::held;
+  const bool knows =
+      host.keeper_up && (!host.fresh || host.may_serve) && host.hold.use != VolumeUse::held;
   if (options.lease && may && knows && !host.dog.armed && rung == keeper::Rung::full) {
     ladder.hold_lease();
     host.dog = {true, clock.now(), machine.between(options.timing.watchdog / 4,
@@ -106,6 +120,7 @@ void Domain::look_at_quiet(Host& host, bool none, Instant now) {
 
 // The keeper begins anew, by a new number, once nothing of its own is under way.
 void Domain::renew(Host& host) {
+  if (host.keeper_waits) return;
   if (host.released != host.incarnation || host.flying > 0 || !own_writes_settled(host)) return;
   ++marks["new incarnation of a boot"];
   host.renew = false;

@@ -48,6 +48,7 @@ struct Arguments {
   bool operations{false};
   bool ceph{false};
   bool nfs{false};
+  bool restarts{false};
   int plant{0};
   bool only_behind{false};
   int hosts{0};
@@ -87,6 +88,7 @@ Options options_for(const Arguments& arguments, std::uint64_t seed) {
   if (arguments.operations) wardom::sim::draw_operations(options);
   if (arguments.ceph) wardom::sim::draw_ceph(options);
   if (arguments.nfs) options.nfs = true;
+  if (arguments.restarts) options.restarts = true;
   if (arguments.hosts > 0) options.hosts = static_cast<std::size_t>(arguments.hosts);
   if (arguments.upgrades) options.upgrades = true;
   if (arguments.rollouts) wardom::sim::draw_rollout(options);
@@ -109,6 +111,7 @@ std::string replay_line(const Arguments& arguments, std::uint64_t seed,
   if (arguments.operations) line << " --operations";
   if (arguments.ceph) line << " --ceph";
   if (arguments.nfs) line << " --nfs";
+  if (arguments.restarts) line << " --restarts";
   line << " --faults " << to_text(faults) << " --trace";
   return line.str();
 }
@@ -296,6 +299,7 @@ int main(int argc, char** argv) {
                "domains that guard one another, one of which dies now and then");
   app.add_flag("--ceph", arguments.ceph, "Volume and guests are on Ceph, which fences hosts");
   app.add_flag("--nfs", arguments.nfs, "Guests are on NFS, which keeps a dead host's locks");
+  app.add_flag("--restarts", arguments.restarts, "Either daemon is restarted at random moments");
   app.add_flag("--operations", arguments.operations,
                "operators migrate, pause, snapshot and more, all at once");
   app.add_flag("--json", arguments.as_json, "the summary as one JSON value");

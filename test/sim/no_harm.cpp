@@ -24,6 +24,8 @@ bool spares_grants(FaultKind kind) {
     case FaultKind::volume_cut:
     case FaultKind::store_stall:
     case FaultKind::volume_outage:
+    case FaultKind::daemon_restart:
+    case FaultKind::keeper_restart:
     case FaultKind::libvirt_restart:
     case FaultKind::libvirt_away:
     case FaultKind::libvirt_hang:
@@ -44,6 +46,11 @@ bool strikes_all(FaultKind kind) {
 }  // namespace
 
 void NoHarm::on_fault(const Fault& fault) {
+  if (fault.kind == FaultKind::daemon_restart || fault.kind == FaultKind::keeper_restart) {
+    const auto& host = *d_.hosts.at(fault.host);
+    if (host.level >= kFourthLevel && host.loop && host.volume_told)
+      restarts_[host.id] = {running_since(host), d_.clock.now() + fault.lasts};
+  }
   if (spares_grants(fault.kind)) return;
   const Time until = d_.clock.now() + (fault.kind == FaultKind::lossy ? kRound : 2 * fault.lasts);
   for (const auto& host : d_.hosts)
@@ -57,13 +64,22 @@ void NoHarm::on_lock_value(DomainId domain, std::uint64_t directory) {
   if (last.first != directory) last = {directory, d_.clock.now()};
 }
 
+// Restarts do not count.
+Time NoHarm::running_since(const Host& host) const {
+  const Time started = std::max(host.keeper_since, host.daemon_since);
+  const auto restart = restarts_.find(host.id);
+  return restart != restarts_.end() && started <= restart->second.ends ? restart->second.ran_since
+                                                                       : started;
+}
+
 bool NoHarm::is_sound(const Host& host, Time since) const {
   const auto impaired = impaired_until_.find(host.id);
   const Time sound_since =
-      std::max({host.keeper_since, host.daemon_since, directories_.at(host.domain).second,
+      std::max({running_since(host), directories_.at(host.domain).second,
                 impaired == impaired_until_.end() ? Time{} : impaired->second});
-  return host.powered && host.keeper_up && host.loop && host.volume_told && !host.leaving &&
-         !host.shuts_down && host.level >= kThirdLevel && host.hold.use == VolumeUse::in_use &&
+  const bool served = host.volume_told || (host.keeper_waits && host.level >= kFourthLevel);
+  return host.powered && host.loop && served && !host.leaving && !host.shuts_down &&
+         host.level >= kThirdLevel && host.hold.use == VolumeUse::in_use &&
          !d_.options.fenced.contains(host.index) && !d_.verdict_seen(host.id, host.incarnation) &&
          sound_since + kStartUp < since;
 }

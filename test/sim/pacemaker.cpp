@@ -112,7 +112,7 @@ void Domain::check_stopped(const Host& host, const GuestTruth& guest, Time due) 
   // In and after an outage, a daemon that is catching up on the slots does not act either.
   const bool away =
       !host.storage_ok || clock.now() < host.storage_back + volume_patience(options.timing);
-  if (away || (host.loop && lacks_volume(*host.loop))) return;
+  if (away || host.grants_only || (host.loop && lacks_volume(*host.loop))) return;
   const auto* table = table_of(host);
   if (table == nullptr) return;
   for (const auto& entry : table->guests)

@@ -93,6 +93,9 @@ const char* to_text(Planted planted) {
     case Planted::majority_unbounded: return "a majority extends a lease without limit";
     case Planted::minority_extends: return "half of the hosts extend a lease";
     case Planted::off_by_answer: return "an old off reading stands for a grant";
+    case Planted::journal_lapses: return "wardomd stops writing its journal";
+    case Planted::terms_forgotten: return "a restarted keeper forgets the terms of its grants";
+    case Planted::boot_unpromised: return "a boot does not wait for a long grant";
     case Planted::only_all_extend: return "the grants of a majority extend nothing";
     case Planted::any_bmc_believed: return "any BMC proves a death that nobody saw";
     case Planted::unwatched_without_d: return "a death that nobody saw is proved without D";
@@ -255,6 +258,7 @@ Removed removed_for(Planted planted) {
     case Planted::grants_uncounted: return {Barrier::grants_counted, {}};
     case Planted::minority_extends: return {Barrier::majority_is_most, {}};
     case Planted::off_by_answer: return {Barrier::off_is_dated, {}};
+    case Planted::boot_unpromised: return {Barrier::boot_promises, {}};
     case Planted::grantees_unnamed: return {Barrier::grantees_named, {}};
     case Planted::grantee_uncounted: return {Barrier::grantees_counted, {}};
     case Planted::working_disks_ignored: return {Barrier::working_disks_count, {}};
@@ -299,6 +303,8 @@ Options with_majority(const Options& drawn, std::size_t hosts, Duration timeout,
   options.hosts = options.guests = hosts;
   options.lease = options.ride_out = true;
   options.majority = timeout;
+  if (drawn.planted == Planted::boot_unpromised || drawn.planted == Planted::journal_lapses)
+    options.boot_timeout = ms(30000);
   return options;
 }
 
@@ -430,12 +436,25 @@ Options planted_options(Planted planted, std::uint64_t seed) {
                             from(ms(0), FaultKind::bmc_unreachable, 3, ms(28000)),
                             from(ms(0), FaultKind::cut_pair, 3, ms(28000))});
     // Host 1 boots with the volume, and is not heard.
+    case Planted::boot_unpromised:
     case Planted::off_by_answer:
       return with_majority(options, 2, ms(3000),
                            {from(ms(0), FaultKind::storage_stall, 1, ms(40000)),
                             from(ms(0), FaultKind::bmc_unreachable, 1, ms(40000)),
                             from(ms(0), FaultKind::cut_all, 1, ms(40000)),
                             from(ms(100), FaultKind::power_cut, 0, ms(4100))});
+    // Host 1 gives a long grant, and has the volume again after a restart, unheard.
+    case Planted::journal_lapses:
+      return with_majority(options, 2, ms(3000),
+                           {from(ms(0), FaultKind::storage_stall, 0, ms(5000)),
+                            from(ms(0), FaultKind::storage_stall, 1, ms(40000)),
+                            from(ms(0), FaultKind::bmc_unreachable, 1, ms(40000)),
+                            from(ms(4000), FaultKind::cut_all, 1, ms(36000)),
+                            from(ms(4500), FaultKind::daemon_restart, 0, ms(200))});
+    case Planted::terms_forgotten:
+      return with_majority(options, 3, ms(20000),
+                           {from(ms(2000), FaultKind::volume_outage, 0, ms(15000)),
+                            from(ms(5000), FaultKind::keeper_restart, seed % 3, ms(200))});
     case Planted::only_all_extend:
       return with_majority(options, 3, ms(20000),
                            {from(ms(2000), FaultKind::volume_outage, 0, ms(15000)),

@@ -108,6 +108,9 @@ enum class Planted : std::uint8_t {
   lifted_on_lease,         // a storage fence is lifted when the lease expires
   duel_unread,             // a fencer does not read that the lock's owner lifts its own fence
   release_unawaited,       // a host that is back starts guests before its NFS locks are released
+  journal_lapses,          // wardomd stops writing its journal
+  terms_forgotten,         // a restarted keeper does not know on which terms it may take grants
+  boot_unpromised,         // a host times its partner's silence right after its boot
   stay_up_as_reset,        // a host that may stay up says that its lease ends in a reset
 };
 inline constexpr int kPlanted = static_cast<int>(Planted::stay_up_as_reset) + 1;

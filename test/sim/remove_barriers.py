@@ -167,6 +167,11 @@ BARRIERS = {
          "  if ({removed} && member != nullptr && member->power.off_asked) return now;\n"
          "  if (member == nullptr || member->power.last"),
     ],
+    "core/member/long_grants.cpp": [
+        ("boot_promises",
+         "  for (const HostId host : settings_.members) promise(",
+         "  if ({removed}) return;\n  for (const HostId host : settings_.members) promise("),
+    ],
     "core/detect/judge.cpp": [
         ("bmc_is_own",
          "evidence.identities().of(host).state == BmcIdentity::State::verified;",

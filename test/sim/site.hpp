@@ -77,7 +77,7 @@ struct Site {
   }
   // An operator's command at that host, and a second for it.
   void command(std::size_t at, core::Wish wish, HostId about = kNoHost,
-               const Incarnation& boot = {}) {
+               const Incarnation& boot = {}, std::chrono::milliseconds time = {}) {
     auto& host = *d.hosts[at];
     core::OperatorAsk ask;
     ask.from = host.id;
@@ -85,6 +85,7 @@ struct Site {
     ask.wish = wish;
     ask.host = about;
     ask.incarnation = boot;
+    ask.time = time;
     host.tended.insert(ask.request.value);
     d.to_daemon(host, us(10), core::Input{ask});
     run_for(ms(1000));

@@ -109,6 +109,23 @@ void draw_lone_host(const Options& options, std::size_t round, std::vector<Fault
     event.storage_returns_apart();
 }
 
+// As quick as systemd's, and one at a time.
+void draw_restarts(const Options& options, std::size_t round, std::vector<Fault>& faults) {
+  if (!options.restarts) return;
+  Event event{options, round, Stream(options.seed, 1000 * round + 275), faults};
+  if (event.draw.chance(300)) {
+    faults.clear();
+    event.add(FaultKind::volume_outage, 0, event.up_to(ms(2000)), ms(26000));
+  }
+  for (auto after = event.up_to(ms(3000)); after < ms(22000);
+       after += ms(3000) + event.up_to(ms(6000))) {
+    const auto kind =
+        event.draw.chance(500) ? FaultKind::daemon_restart : FaultKind::keeper_restart;
+    const auto host = event.draw.below(options.hosts);
+    event.add(kind, host, after, event.draw.between(ms(100), ms(500)));
+  }
+}
+
 void draw_store_stall(const Options& options, std::size_t round, std::vector<Fault>& faults) {
   if (!options.store_stalls) return;
   Event event{options, round, Stream(options.seed, 1000 * round + 274), faults};

@@ -14,5 +14,7 @@ void draw_site_event(const Options& options, std::size_t round, std::vector<Faul
 void draw_lone_host(const Options& options, std::size_t round, std::vector<Fault>& faults);
 // Adds a stall of the guests' store alone, for one host or several.
 void draw_store_stall(const Options& options, std::size_t round, std::vector<Fault>& faults);
+// Restarts of wardomd and of the keeper, which NoHarm takes for no excuse.
+void draw_restarts(const Options& options, std::size_t round, std::vector<Fault>& faults);
 
 }  // namespace wardom::sim

@@ -46,12 +46,24 @@ Duration Domain::storage_queue(std::uint64_t requests) {
   return storage_free - clock.now();
 }
 
+// Meanwhile it keeps the lease of its predecessor, and serves a daemon for grants.
+void Domain::await_volume(Host& host) {
+  if (host.ladder && !std::exchange(host.keeper_waits, true)) {
+    resume_lease(host);
+    tend_lease(host);
+    greet(host);
+  }
+  on_host(host, ms(50), [this, &host, keeper = host.keeper_life] {
+    if (host.keeper_life == keeper) start_keeper(host);
+  });
+}
+
 void Domain::start_keeper(Host& host) {
   if (host.keeper_up || !host.powered) return;
   // The run directory's lock is held until the last I/O of the predecessor has ended.
   const bool forgets = options.planted == Planted::keeper_forgets && bent();
   if ((host.flying > 0 && !forgets) || !host.storage_ok || host.io_fails())
-    return on_host(host, ms(50), [this, &host] { start_keeper(host); });
+    return await_volume(host);
   // Nobody can say what an earlier boot had in flight: it is waited for (agents/keeper/join.cpp).
   const auto settled = when(host, Instant{counted_by_clock(kLate)});
   const bool waits = !(options.planted == Planted::boot_waits_for_nothing && bent());
@@ -98,7 +110,6 @@ void Domain::start_keeper(Host& host) {
   host.overdue = host.leaving = false;
   host.looks = 0;
   host.beaten = {};
-  host.majority = {};
   host.fresh = !host.joined || std::exchange(host.renewed, false);
   if (!host.joined) {
     const auto* newest = store_of(host).cell({Region::slot, host.id.value}).newest();
@@ -109,16 +120,17 @@ void Domain::start_keeper(Host& host) {
   }
   trace("keeper " + std::to_string(host.id.value) + " runs, incarnation " +
         to_text(host.incarnation));
+  if (host.fresh) host.unasked.clear();
   begin_lease(host);
   heartbeat(host);
   greet(host);
 }
 
 void Domain::kill_keeper(Host& host) {
-  if (!host.keeper_up) return;
+  if (!host.keeper_up && !host.keeper_waits) return;
   trace("keeper " + std::to_string(host.id.value) + " is killed");
   feed(host);
-  host.keeper_up = false;
+  host.keeper_up = host.keeper_waits = false;
   ++host.keeper_life;
   refuse_deferred(host);
   // What is open is answered, as not acknowledged, before the daemon hears of the loss.
@@ -159,16 +171,17 @@ void Domain::leave(Host& host) {
 
 // A new daemon is greeted once nothing of its predecessor is in flight.
 void Domain::greet(Host& host) {
-  if (!host.loop || !host.keeper_up || host.volume_told || !host.may_serve ||
-      host.hold.use == VolumeUse::moved)
+  if (!host.loop || (!host.keeper_up && !host.keeper_waits) || host.volume_told ||
+      host.hold.use != VolumeUse::in_use)
     return;
   const auto life = host.daemon_life;
   const auto keeper = host.keeper_life;
   on_host(host, disk.between(ms(1), ms(60)), [this, &host, life, keeper] {
     if (host.daemon_life != life || host.keeper_life != keeper || host.volume_told ||
-        !host.may_serve)
+        host.hold.use != VolumeUse::in_use)
       return;
-    host.grants_only = !options.keeper_greets_at_once && !own_writes_settled(host);
+    host.grants_only = host.keeper_waits || !host.may_serve ||
+                       (!options.keeper_greets_at_once && !own_writes_settled(host));
     if (host.grants_only) {
       const auto asks = host.ride->takes_part() ? host.ladder->asks_from() : std::nullopt;
       if (!asks || Instant{local(host, clock.now())} < *asks) return greet(host);
@@ -212,7 +225,7 @@ void Domain::heartbeat(Host& host) {
     if (host.keeper_life == life) heartbeat(host);
   });
   settle_doubts(host);
-  if (host.volume_told && host.grants_only && own_writes_settled(host)) {
+  if (host.volume_told && host.grants_only && host.may_serve && own_writes_settled(host)) {
     to_daemon(host, us(100), port::VolumeLost{"the volume is served anew"});
     host.volume_told = false;
     greet(host);
@@ -276,7 +289,7 @@ Slot Domain::slot_of(const Host& host, SlotState state) const {
     return one.second.start && *one.second.start < host.epoch;
   });
   slot.rides_out = rides_out(host);
-  slot.unasked = host.view.unasked;
+  slot.unasked = host.unasked;
   if (host.level >= kThirdLevel && !over) slot.majority = host.majority;
   slot.resets = !options.stays_up || (options.planted == Planted::stay_up_as_reset && bent());
   slot.follows_own_boot = host.follows_own_boot == host.incarnation;
@@ -687,6 +700,7 @@ void Hands::write(Ticket ticket, Cell cell, std::vector<std::uint8_t> payload, L
 void Hands::publish(const port::SelfView& view) {
   if (host.volume_told && host.grants_only) return;
   host.view = view;
+  host.unasked = view.unasked;
   if (host.speaks.has(view.level)) host.level = std::max(host.level, view.level);
   if (view.votes_under) host.votes_under = *view.votes_under;
   if (view.majority.directory != 0) host.majority = view.majority;
@@ -722,7 +736,7 @@ void Hands::extend(const Grants& grants) {
   auto& d = domain;
   auto& h = host;
   d.on_host(h, us(30), [&d, &h, grants, keeper = h.keeper_life] {
-    if (h.keeper_up && h.keeper_life == keeper) d.extend(h, grants);
+    if ((h.keeper_up || h.keeper_waits) && h.keeper_life == keeper) d.extend(h, grants);
   });
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "libha/core/base/fourth_level.hpp"
+
 namespace wardom::sim {
 namespace {
 
@@ -178,6 +180,10 @@ void Domain::power_off(Host& host, bool pull, Duration late) {
   host.listed.clear();
   host.ladder.reset();
   host.ride.reset();
+  host.keeper_waits = false;
+  host.majority = {};
+  host.unasked.clear();
+  host.journal.reset();
   host.request = {};
   host.grants.clear();
   host.votes = {};
@@ -282,6 +288,7 @@ void Domain::start_daemon(Host& host) {
   member.stay_up = options.stays_up;
   member.ride_out = rides_out(host);
   if (!options.fenced.contains(host.index)) member.majority_timeout = options.majority;
+  member.boot_timeout = options.boot_timeout;
   member.hurry_ring = options.hurry;
   member.grants_always = options.grants_always;
   member.guests.failures.steady = ms(1000);  // guests that move all the time run nowhere for long
@@ -334,6 +341,12 @@ void Domain::start_daemon(Host& host) {
     if (hooks) hooks->step(host, step);
   };
   if (hooks) events.amend = [this, &host](core::Note& note) { hooks->amend(host, note); };
+  const bool journals = host.speaks.newest >= kFourthLevel;
+  if (journals)
+    events.journal = [this, &host](const core::BootJournal& journal) {
+      if (options.planted != Planted::journal_lapses || !bent()) host.journal = journal;
+      return true;
+    };
   events.described = [](const port::ActDone&) {};
   events.protected_ = [](const std::vector<GuestId>&) {};
   events.device_asked = [](const wire::DeviceAsk&) {};
@@ -353,6 +366,7 @@ void Domain::start_daemon(Host& host) {
                      host.hands.get(), host.hands.get()},
       std::move(events));
   host.last_now = Duration{0};
+  if (journals && host.journal) host.loop->recall(*host.journal);
   if (hooks) hooks->started(host);
   operations.on_daemon_start(host);
   ceph.on_daemon_start(host);

@@ -52,7 +52,7 @@ enum class FaultKind : std::uint8_t {
   volume_move, fence, guest_crash, shutdown,
   libvirt_hang, image_lock,
   bmcs_swapped, daemon_stalls, clock_leap, volume_rollback, volume_cut, store_stall,
-  volume_hold, keeper_stop, volume_clone, osd_cut
+  volume_hold, keeper_stop, volume_clone, osd_cut, daemon_restart, keeper_restart
 };
 
 // Of libvirtd's work on a start.
@@ -331,7 +331,10 @@ struct Host {
   Sequence beaten;             // newest acknowledged heartbeat of this keeper
   Time may_decide_until{0};    // by the newest acknowledged heartbeat of this boot
   port::SelfView view;
-  MajorityTerms majority;      // as published last to this keeper
+  MajorityTerms majority;      // as published last
+  std::vector<HostId> unasked;  // likewise
+  bool keeper_waits{false};     // it runs and has the lease, but has not joined the volume again
+  std::optional<core::BootJournal> journal;
   LockVersion votes_under;     // as the slot states it; of this boot, over all its keepers
   std::optional<keeper::Ladder> ladder;  // of this boot, over all its keepers
   std::optional<keeper::Ride> ride;      // of this keeper
@@ -468,6 +471,8 @@ struct Options {
   bool may_suspend{false};   // the hosts' sleep targets are not masked: they publish none
   bool ride_out{false};      // an outage of the volume is lived through by grants
   Duration majority{0};      // M: so long the grants of a majority are enough
+  Duration boot_timeout{ms(8000)};
+  bool restarts{false};  // of either daemon, at any moment
   bool site_events{false};   // faults are also drawn together, as in site_events.cpp
   bool grants_always{false}; // also by hosts whose volume works
   std::set<std::size_t> fenced;  // hosts that do not take part in that
@@ -553,6 +558,8 @@ struct Domain {
   void kill_daemon(Host& host);
   void hang_daemon(Host& host, bool hung);
   void start_keeper(Host& host);
+  void await_volume(Host& host);
+  void resume_lease(Host& host);
   void kill_keeper(Host& host);
   void restart_libvirt(Host& host, Duration away);
   void set_volume_path(Host& host, bool ok);

@@ -95,8 +95,9 @@ DaemonView probe_daemon(const std::string& socket, Timeout timeout) {
 bool is_running(const std::string& program) {
   const auto pids = proc::all_pids().value_or(std::vector<std::int32_t>{});
   return std::ranges::any_of(pids, [&](std::int32_t pid) {
-    return proc::read_file("/proc/" + std::to_string(pid) + "/comm") == program + "\n" &&
-           proc::lives(pid);
+    if (proc::read_file("/proc/" + std::to_string(pid) + "/comm") != program + "\n") return false;
+    const auto stat = proc::stat_of(pid);
+    return stat && !stat->exiting;
   });
 }
 

@@ -224,7 +224,7 @@ std::optional<int> process_called(const std::string& name) {
     struct stat owner {};
     if (::stat(folder.c_str(), &owner) != 0 || owner.st_uid != ::geteuid()) continue;
     const auto stat = stat_of(pid);
-    if (!stat || stat->state == 'Z' || stat->state == 'X') continue;
+    if (!stat || stat->exiting) continue;
     if (space_of(std::to_string(pid)) == own) return pid;
   }
   return std::nullopt;

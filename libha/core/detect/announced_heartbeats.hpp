@@ -27,6 +27,7 @@ class AnnouncedHeartbeats {
     missed_ = true;
   }
   void on_slot_grew() { *this = {}; }
+  void recall_going_elsewhere() { missed_ = go_elsewhere_ = true; }
 
   // True until the slot grows, also if the member is no longer heard.
   [[nodiscard]] bool go_elsewhere() const { return go_elsewhere_; }

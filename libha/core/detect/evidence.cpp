@@ -335,13 +335,6 @@ std::optional<Instant> sent_after(const Beat& beat, const SlotEvidence& disk) {
   return beat.slot_sequence > disk.sequence ? disk.shown_issued : disk.not_before;
 }
 
-// A beat that echoes this boot's clock left after that time.
-std::optional<Instant> echoed_time(const Beat& beat, const Incarnation& own, Instant now) {
-  const auto echo = beat.word.echo;
-  const bool of_this_boot = !own.is_none() && beat.word.knows == own.number && echo <= now;
-  return of_this_boot && echo != Instant{} ? std::optional(echo) : std::nullopt;
-}
-
 // Only a sequence that grows counts, and of one run: replays must not hold proofs back.
 void note_earlier_boot(BeatEvidence& beats, const Beat& beat, Instant now) {
   auto& earlier = beats.earlier_boot;
@@ -360,6 +353,34 @@ bool same_words(const Slot& a, const Slot& b) {
 }
 
 }  // namespace
+
+std::optional<Instant> echoed_time(const Beat& beat, const Incarnation& own, Instant now) {
+  const auto echo = beat.word.echo;
+  const bool of_this_boot = !own.is_none() && beat.word.knows == own.number && echo <= now;
+  return of_this_boot && echo != Instant{} ? std::optional(echo) : std::nullopt;
+}
+
+void Evidence::recall(const JournalHost& known, Instant now) {
+  auto& member = at(known.host);
+  member.recalled = known;
+  if (known.on_other_copy) member.announced.recall_going_elsewhere();
+  if (!known.knows_me_in.is_none()) {
+    member.knows_me = {known.knows_me_in, known.knows_me_epoch};
+    member.knows_since = now;
+  }
+  if (!known.slot_boot.is_none()) identities_.set_dmi(known.host, known.dmi_uuid);
+  on_lying_bmc({known.host, known.bmc_lied_in, known.bmc_turn});
+}
+
+void Evidence::forget_recalled() {
+  for (auto& member : table_) {
+    member.recalled = {};
+    member.announced = {};
+    member.knows_me.reset();
+    member.power.lied_in = member.power.turn = 0;
+  }
+  own_directories_.clear();
+}
 
 void Evidence::note_turn(Instant now) {
   if (now - std::exchange(last_turn_, now) > disk_silent_after(timing_) / 2) attentive_since_ = now;
@@ -459,7 +480,11 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
   const bool same_boot = cell.incarnation == disk.incarnation;
   const bool first = !disk.timer_zero.has_value();
   if (first || newer_boot || (same_boot && cell.sequence > disk.sequence)) {
-    member.announced.on_slot_grew();
+    const bool as_recalled = first && cell.incarnation == member.recalled.slot_boot;
+    const bool knew_machines = as_recalled && member.recalled.knows_machines;
+    if (!as_recalled) member.recalled = {};
+    if (cell.sequence > member.recalled.stands_at) member.recalled.on_other_copy = false;
+    if (!member.recalled.on_other_copy) member.announced.on_slot_grew();
     if (same_boot) note_return(member, now);
     if (member.successor && member.successor->of == cell.incarnation) member.successor.reset();
     const bool same = disk.grew && same_boot && disk.twin_damaged == cell.twin_damaged &&
@@ -480,7 +505,7 @@ SlotNews Evidence::on_slot(const CellSeen& cell, Instant issued, Instant now) {
     disk.slot = *slot;
     disk.incarnation = cell.incarnation;
     if (!same_boot) {
-      disk.knows_machines = false;
+      disk.knows_machines = knew_machines;
       digest_machines();
     }
     note_machines_known(disk);

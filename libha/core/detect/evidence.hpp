@@ -19,6 +19,7 @@
 #include "libha/core/detect/announced_heartbeats.hpp"
 #include "libha/core/detect/bmc_identities.hpp"
 #include "libha/core/detect/own_heartbeats.hpp"
+#include "libha/core/model/boot_journal.hpp"
 #include "libha/core/model/inputs.hpp"
 #include "libha/core/model/records.hpp"
 
@@ -189,6 +190,9 @@ struct MemberEvidence {
   std::optional<Gap> gap;
   Abstention abstention;
   std::optional<Instant> dead_since;  // a verdict says that its newest boot has stopped
+  // This host may have given it a long grant that lasts until then (member/long_grants.hpp).
+  Instant promised_until;
+  JournalHost recalled;  // what the previous daemon of this boot knew
   bool daemon_in_ring{false};
   bool node_in_ring{false};
   std::uint64_t ring_joins{0};  // so often its node was seen to come into the ring
@@ -203,8 +207,24 @@ struct MemberEvidence {
   // The newest incarnation that beats or slot have shown.
   const Incarnation& incarnation() const {
     const bool by_beat = beats.newest && beats.newest->incarnation.number > disk.incarnation.number;
-    return by_beat ? beats.newest->incarnation : disk.incarnation;
+    const auto& shown = by_beat ? beats.newest->incarnation : disk.incarnation;
+    // No slot here shows a boot that has joined another copy of the volume.
+    const bool elsewhere = recalled.on_other_copy && recalled.newest.number > shown.number;
+    return elsewhere ? recalled.newest : shown;
   }
+  // The same, or the one that the previous daemon knew.
+  const Incarnation& newest_boot() const {
+    return recalled.newest.number > incarnation().number ? recalled.newest : incarnation();
+  }
+  // The slot of that boot has been read, so its machine is known.
+  bool machine_is_known() const {
+    return newest_boot() == (disk.slot ? disk.incarnation : recalled.slot_boot) &&
+           (disk.read_ok || !newest_boot().is_none());
+  }
+  const Bits128& machine_id() const {
+    return disk.slot ? disk.slot->machine_id : recalled.machine_id;
+  }
+  const Bits128& dmi_uuid() const { return disk.slot ? disk.slot->dmi_uuid : recalled.dmi_uuid; }
   // Device 0 is the BMC; the outlet sets follow.
   const PowerEvidence& readings_of(std::size_t device) const {
     return device == 0 ? power : outlets[device - 1].readings;
@@ -247,6 +267,9 @@ struct FormerSlot {
   bool left{false};
 };
 
+// A beat that echoes the clock of this host's boot `own` left after that time.
+std::optional<Instant> echoed_time(const Beat& beat, const Incarnation& own, Instant now);
+
 // What a beat added to what was known of its sender.
 enum class BeatNews : std::uint8_t {
   none,     // stale or replayed: counted, nothing else
@@ -266,6 +289,9 @@ class Evidence {
   // members: every host of the domain, sorted by id, self included.
   Evidence(std::vector<HostId> members, HostId self, Timing timing);
 
+  // Before any other input, and after set_own().
+  void recall(const JournalHost& known, Instant now);
+  void forget_recalled();
   BeatNews on_beat(const Beat& beat, Instant now);
   // A beat that cannot be read says what its sender speaks.
   void on_other_level(HostId host, const Levels& speaks) { at(host).foreign_speaks = speaks; }
@@ -358,6 +384,7 @@ class Evidence {
   // A grant is a heartbeat seen: whatever has been timed of this member's silence is forgotten, and
   // what is being read now counts as no part of it.
   void grant(HostId host);
+  void set_promised(HostId host, Instant until) { at(host).promised_until = until; }
   // Since when without a break this host has known itself to be among those whom a member asks
   // before it outlives its window (core/detect/outage.hpp); none: it is not.
   void set_asked_since(std::optional<Instant> since) { asked_since_ = since; }
@@ -367,6 +394,7 @@ class Evidence {
   // The directories that this daemon has seen to name this host, by their digests.
   void note_own_directory(std::uint64_t digest) { own_directories_.insert(digest); }
   bool is_own_directory(std::uint64_t digest) const { return own_directories_.contains(digest); }
+  const std::set<std::uint64_t>& own_directories() const { return own_directories_; }
   const std::vector<HostId>& directory() const { return directory_; }
   // Their `machines` are 0 until the own slot has been read.
   const MajorityTerms& majority_terms() const { return majority_terms_; }

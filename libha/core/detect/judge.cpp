@@ -173,6 +173,10 @@ bool bmc_reads_off(const Evidence& evidence, HostId host, Instant now) {
   return device_readings(evidence, host, 0, now).reads_off;
 }
 
+bool bmc_is_credible(const Evidence& evidence, HostId host, Instant now) {
+  return device_readings(evidence, host, 0, now).credible;
+}
+
 // A witness that reads off explains its own silence, if its own witnesses do not doubt that.
 PowerProof power_proof(const Evidence& evidence, HostId host, Instant now) {
   auto proof = power_readings(evidence, host, now);

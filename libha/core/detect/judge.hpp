@@ -58,5 +58,6 @@ struct PowerProof {
 PowerProof power_proof(const Evidence& evidence, HostId host, Instant now);
 // The part of that proof which needs no volume, by the host's BMC.
 bool bmc_reads_off(const Evidence& evidence, HostId host, Instant now);
+bool bmc_is_credible(const Evidence& evidence, HostId host, Instant now);
 
 }  // namespace wardom::core

@@ -72,12 +72,25 @@ Duration majority_delay(const Evidence& evidence, const MemberEvidence& member, 
   return abstains ? std::clamp(*abstains - since, Duration{}, longest) : longest;
 }
 
+std::uint64_t pair_digest(HostId one, HostId other) {
+  return directory_digest({{std::min(one, other), false}, {std::max(one, other), false}});
+}
+
+bool bmc_is_recalled_credible(const Evidence& evidence, const MemberEvidence& member) {
+  const auto& known = member.recalled;
+  const bool same_bmc = member.power.last == Power::unknown ||
+                        evidence.identities().reported(member.host) == known.bmc_guid;
+  return known.bmc_credible && same_bmc && !member.last_life() &&
+         member.newest_boot() == known.newest && !member.bmc_distrusted();
+}
+
 std::optional<Instant> credibly_off_at(const Evidence& evidence, HostId host, Instant now) {
   const auto* member = evidence.find(host);
   if (member == nullptr || member->power.last != Power::off || member->power.silenced != kNoHost ||
-      member->incarnation() != member->disk.incarnation ||
-      member->heard_booting(now, evidence.timing()) || !bmc_reads_off(evidence, host, now))
+      !member->machine_is_known() || member->heard_booting(now, evidence.timing()))
     return std::nullopt;
+  const bool recalled = member->power.offs >= 2 && bmc_is_recalled_credible(evidence, *member);
+  if (!recalled && !bmc_reads_off(evidence, host, now)) return std::nullopt;
   return member->power.off_asked;
 }
 
@@ -85,7 +98,7 @@ std::vector<Bits128> credibly_off_boots(const Evidence& evidence, Instant now) {
   std::vector<Bits128> boots;
   for (const HostId host : evidence.members())
     if (const auto& slot = evidence.of(host).disk.slot;
-        slot && credibly_off_at(evidence, host, now))
+        slot && credibly_off_at(evidence, host, now) && bmc_reads_off(evidence, host, now))
       boots.push_back(slot->boot_id);
   return boots;
 }

@@ -20,6 +20,11 @@ Duration longest_majority_delay(const Evidence& evidence);
 Duration majority_delay(const Evidence& evidence, const MemberEvidence& member, const Slot& slot,
                         Duration d, Instant since, Instant seen);
 
+// Of the directory that has just these two hosts.
+std::uint64_t pair_digest(HostId one, HostId other);
+
+// The previous daemon believed its BMC about a silence that still lasts.
+bool bmc_is_recalled_credible(const Evidence& evidence, const MemberEvidence& member);
 // The member's power was off at that time, and has been since it fell silent. Its next boot times
 // others only afterwards, so the reading stands for its grant. nullopt: no credible reading.
 std::optional<Instant> credibly_off_at(const Evidence& evidence, HostId host, Instant now);

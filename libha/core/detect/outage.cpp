@@ -39,6 +39,7 @@ void Outage::on_ready(const Incarnation& own) {
   own_ = own;
   stamps_.clear();
   extended_.reset();
+  extended_by_terms_.reset();
   extended_by_majority_.reset();
   got_.clear();
 }
@@ -126,7 +127,7 @@ Outage::Granted Outage::granted_by(HostId host, const Asking& asking) const {
 }
 
 std::uint64_t Outage::granted_or_off(HostId host, const Asking& asking) const {
-  auto newest = granted_by(host, asking).sure;
+  auto newest = granted_by(host, asking).any;
   if (const auto off = asking.off.find(host); off != asking.off.end())
     for (const Instant stamp : stamps_)
       if (stamp <= off->second) newest = std::max(newest, number_of(stamp));
@@ -136,8 +137,20 @@ std::uint64_t Outage::granted_or_off(HostId host, const Asking& asking) const {
 std::optional<Instant> Outage::complete(const Asking& asking) {
   if (asking.under.version == LockVersion{}) return std::nullopt;
   std::uint64_t all = request(asking);
-  for (HostId host : asking.asked) all = std::min(all, granted_or_off(host, asking));
+  for (HostId host : asking.asked) all = std::min(all, granted_by(host, asking).sure);
   return if_newer(all, extended_);
+}
+
+std::optional<Instant> Outage::by_terms(const Asking& asking) {
+  std::uint64_t all = request(asking);
+  for (HostId host : asking.asked) all = std::min(all, granted_or_off(host, asking));
+  extended_by_terms_ = granted_by_all();
+  return if_newer(all, extended_by_terms_);
+}
+
+std::optional<Instant> Outage::stamp_of(std::uint64_t request) const {
+  const auto found = std::ranges::find(stamps_, request, number_of);
+  return found == stamps_.end() ? std::nullopt : std::optional(*found);
 }
 
 // A host that is off does not count here: observers count on a dead host to give no grant.
@@ -154,9 +167,7 @@ std::optional<Instant> Outage::by_majority(const Asking& asking) {
 std::vector<HostId> Outage::missing(const Asking& asking, Instant now) const {
   std::vector<HostId> hosts;
   for (HostId host : asking.asked)
-    if (std::max(granted_by(host, asking).any, granted_or_off(host, asking)) <
-        number_of(now - window_ / 4))
-      hosts.push_back(host);
+    if (granted_or_off(host, asking) < number_of(now - window_ / 4)) hosts.push_back(host);
   return hosts;
 }
 

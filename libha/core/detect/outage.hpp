@@ -6,7 +6,8 @@
 // equal directories. A version that one side has not read yet hinders only if it changed somebody.)
 //
 // A host that is not sure of the directory, as after a restart of its daemon, names version 0. Its
-// requests and grants serve only a majority.
+// requests and grants count under the directory that the asker's heartbeats name, outside of which
+// nobody judges it. So does whatever else shows that a host timed no silence at some moment.
 //
 // A host whose heartbeats are not acknowledged asks every member of the highest directory that is
 // not proved dead, heard or not. A member that grants times the asker anew first. Once all have,
@@ -77,7 +78,8 @@ class Outage {
     DirectoryWord under;           // digest 0: it may not ask
     std::vector<HostId> asked;     // all of them have to grant
     std::vector<HostId> unasked;   // of the directory, proved dead
-    std::map<HostId, Instant> off{};  // of those asked: their power was off at that time
+    // Of those asked: they time no silence before that, as when their power was off then.
+    std::map<HostId, Instant> off{};
   };
   // The own request for the next beat; 0: none.
   std::uint64_t request(const Asking& asking) const;
@@ -85,6 +87,8 @@ class Outage {
   void on_beat(const Beat& beat, const Asking& asking);
   // The newest own request that all have granted, if that is news.
   std::optional<Instant> complete(const Asking& asking);
+  // The same by any grants and by `off`, for a keeper whose heartbeats name this directory.
+  std::optional<Instant> by_terms(const Asking& asking);
   // The same for a majority of the directory, this host included.
   std::optional<Instant> by_majority(const Asking& asking);
 
@@ -95,7 +99,9 @@ class Outage {
   // Since when the window has rested on grants; none: it rests on a heartbeat.
   std::optional<Instant> riding_since() const { return riding_since_; }
   // The newest own request that all have granted.
-  std::optional<Instant> granted_by_all() const { return extended_; }
+  std::optional<Instant> granted_by_all() const { return std::max(extended_, extended_by_terms_); }
+  // When a recent own request was made; nullopt: none has that number.
+  std::optional<Instant> stamp_of(std::uint64_t request) const;
 
  private:
   struct Request {
@@ -129,6 +135,7 @@ class Outage {
   std::map<HostId, Granted> got_;  // under one directory
   std::uint64_t got_under_{0};
   std::optional<Instant> extended_;
+  std::optional<Instant> extended_by_terms_;
   std::optional<Instant> extended_by_majority_;
   std::optional<Instant> riding_since_;
 };

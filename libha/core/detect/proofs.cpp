@@ -47,6 +47,12 @@ const char* why_not_asked(const Evidence& evidence, const MemberEvidence& member
          "volume without asking it";
 }
 
+// By its slot it is one of two hosts, and may live on a long grant (member/long_grants.hpp).
+bool takes_long_grants(const Evidence& evidence, const MemberEvidence& member, const Slot& slot) {
+  return member.disk.speaks.newest >= kFourthLevel &&
+         slot.majority.directory == pair_digest(evidence.self(), member.host);
+}
+
 // Silence counts from the completion of one read to the issue of another, D apart: whatever the
 // host wrote before the first was seen by it, and whatever it wrote in between would be seen by
 // the second.
@@ -64,6 +70,9 @@ Wait wait_for(SlotEvidence::Silence silence, Duration d, const Evidence& evidenc
     // nobody's grant: only what came later was to be asked for here.
     if (silence.since && member.knows_me)
       silence.since = std::max(*silence.since, member.knows_since);
+    if (extensible && silence.since && *silence.since < member.promised_until &&
+        takes_long_grants(evidence, member, slot))
+      silence.since = member.promised_until;
   }
   if (!evidence.observer_fit()) {
     wait.missing = "this host's own reads and heartbeats of the state volume, without which it "
@@ -233,7 +242,10 @@ std::string life_sign(const Evidence& evidence, HostId host, Instant now) {
   if (auto sign = life_sign_on_links(evidence, host, now); !sign.empty()) return sign;
   if (!evidence.observer_fit())
     return "this host cannot read the state volume, so it cannot tell whether that host writes";
-  return evidence.of(host).disk.silence.lasted(disk_silent_after(evidence.timing()))
+  const auto& member = evidence.of(host);
+  // It has written only a copy of the volume.
+  if (member.announced.go_elsewhere() && !member.disk.slot && member.disk.empty_issued) return {};
+  return member.disk.silence.lasted(disk_silent_after(evidence.timing()))
              ? ""
              : "its disk heartbeat has not been seen silent for long enough";
 }

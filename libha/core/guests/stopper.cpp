@@ -25,6 +25,21 @@ bool has_left_by_post_copy(const GuestEntry& own, const GuestSeen* seen) {
 
 }  // namespace
 
+void Stopper::recall(const BootJournal& journal) {
+  for (const auto& one : journal.cancelled_stops) {
+    StopPlan plan{one.why, one.recovery, Duration::zero()};
+    plan.writes_late = one.writes_late;
+    asked_to_shut_down_[one.guest] = {std::move(plan), one.until, one.anew, one.killed_until};
+  }
+}
+
+void Stopper::write(BootJournal& journal) const {
+  journal.cancelled_stops.clear();
+  for (const auto& [guest, one] : asked_to_shut_down_)
+    journal.cancelled_stops.push_back({guest, one.plan.why, one.plan.recovery, one.anew,
+                                       one.plan.writes_late, one.until, one.killed_until});
+}
+
 GuestEntry& Stopper::begin(GuestId guest, StopPlan plan) {
   auto& own = *table_.change(guest);
   own.parting = true;
@@ -309,7 +324,8 @@ void Stopper::resume_called_off_stop(const GuestSeen& seen, Instant now) {
   auto& asked = found->second;
   const bool off = seen.running == Running::no;
   const bool runs_again = runs(&seen) && asked.until == Instant::never();
-  const bool by_this_stop = seen.stopped == Stopped::by_guest ||
+  // libvirt tells the cause of a shutdown only to a daemon that runs then.
+  const bool by_this_stop = seen.stopped == Stopped::by_guest || seen.stopped == Stopped::none ||
                             (seen.stopped == Stopped::by_admin && now < asked.killed_until);
   if (now >= asked.until || runs_again || (off && !by_this_stop)) {
     asked_to_shut_down_.erase(found);

@@ -30,6 +30,7 @@
 #include "libha/core/guests/own_table.hpp"
 #include "libha/core/guests/starter.hpp"
 #include "libha/core/model/board.hpp"
+#include "libha/core/model/boot_journal.hpp"
 #include "libha/core/model/problem.hpp"
 #include "libha/core/model/turn.hpp"
 
@@ -65,6 +66,9 @@ class Stopper {
         starter_(starter),
         recorder_(recorder),
         default_response_(default_response) {}
+
+  void recall(const BootJournal& journal);
+  void write(BootJournal& journal) const;
 
   // Marks a held guest as parting, and replaces any sequence of it. What the caller changes in the
   // returned entry at once is part of the same revision.

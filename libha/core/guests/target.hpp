@@ -64,6 +64,8 @@ class Target {
   // The keeper self-fences: it kills all listed guests, or may have done so before this was known.
   void on_ladder(Instant now) { kill_list_.on_self_fence(now); }
   void on_ladder(GuestId guest, Instant now) { kill_list_.on_killed(guest, now); }
+  void recall(const BootJournal& journal) { stopper_.recall(journal); }
+  void write(BootJournal& journal) const { stopper_.write(journal); }
 
   // From libvirt and the probes.
   void on_guest(const GuestSeen& seen, Turn& turn);

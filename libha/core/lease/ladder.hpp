@@ -179,6 +179,7 @@ class Ladder {
     distrusted_ = !good;
     if (good) owed_since_ = std::max(owed_since_, issued);
   }
+  bool distrusted() const { return distrusted_; }
   // It is issued every T_F/4 and may take as long.
   bool read_back_is_fresh(Instant now) const {
     return !distrusted_ && now < owed_since_ + t_f_ / 2;

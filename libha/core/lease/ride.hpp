@@ -24,6 +24,30 @@ class Ride {
   // takes_part: every heartbeat of this keeper says that its host may do this without limit.
   Ride(bool takes_part, Duration t_f) : takes_part_(takes_part), every_(t_f / 16) {}
 
+  // What all heartbeats say that may be read, for the next keeper of this boot.
+  struct Kept {
+    bool rides_out{false};
+    std::vector<HostId> unasked;
+    MajorityTerms majority;
+    Instant granted_by_all;
+    friend bool operator==(const Kept&, const Kept&) = default;
+  };
+  // nullopt: none was acknowledged.
+  std::optional<Kept> kept() const {
+    if (!shown_) return std::nullopt;
+    Kept all{takes_part_ && shown_->rides_out, shown_->unasked, shown_->majority, granted_by_all_};
+    for (const auto& words : newer_) {
+      all.unasked = common(all.unasked, words.unasked);
+      all.majority.timeout_ms = std::min(all.majority.timeout_ms, words.majority.timeout_ms);
+      if (all.majority.directory != words.majority.directory) all.majority = {};
+    }
+    return all;
+  }
+  void resume(const Kept& kept) {
+    shown_ = Words{{}, kept.unasked, kept.majority, kept.rides_out};
+    granted_by_all_ = kept.granted_by_all;
+  }
+
   // A heartbeat that names these is submitted at `at`. From now on it may land, whatever is heard
   // of it.
   void submitted(Instant at, std::vector<HostId> unasked, MajorityTerms majority = {}) {
@@ -33,7 +57,7 @@ class Ride {
       if (newer_.back().majority != majority) newer_.back().majority = {};
       newer_.back().at = at;
     } else {
-      newer_.push_back({at, std::move(unasked), majority});
+      newer_.push_back({at, std::move(unasked), majority, takes_part_});
     }
   }
   // The one submitted at `at` stands in the slot, or a newer one.
@@ -57,7 +81,7 @@ class Ride {
   }
   // All that may judge this host have granted since `stamp`, apart from these.
   bool allows(Instant stamp, std::span<const HostId> unasked) const {
-    if (!takes_part_ || !shown_ || !noted(stamp)) return false;
+    if (!takes_part_ || !shown_ || !shown_->rides_out || !noted(stamp)) return false;
     return std::all_of(unasked.begin(), unasked.end(), [&](HostId host) {
       return has(shown_->unasked, host) &&
              std::all_of(newer_.begin(), newer_.end(),
@@ -86,6 +110,7 @@ class Ride {
     Instant at;
     std::vector<HostId> unasked;
     MajorityTerms majority;
+    bool rides_out;
   };
   static std::chrono::milliseconds allowed_by(const Words& words, const Grants& grants) {
     const bool named = words.majority.directory == grants.majority_of;

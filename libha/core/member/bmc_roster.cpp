@@ -25,7 +25,7 @@ void BmcRoster::update(const LockView& lock, const Standing& standing, Instant n
   next_ = Instant::never();
   // No BMC has more than two hosts that could poll it.
   if (count <= kPollersPerBmc + 1) {
-    if (!lock.ahead) return;
+    if (!lock.ahead && !standing.needs_grants) return;
     for (std::size_t i = 0; i < count; ++i) polled_[i] = evidence_.members()[i] != evidence_.self();
     return;
   }

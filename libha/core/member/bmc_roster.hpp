@@ -23,6 +23,7 @@ class BmcRoster {
   struct Standing {
     Level level{kFirstLevel};  // the domain's
     bool stopping{false};      // this daemon's beats say so
+    bool needs_grants{false};  // for which off readings can stand
   };
 
   explicit BmcRoster(const Evidence& evidence);

@@ -1,15 +1,13 @@
 #include "libha/core/member/fence_exchange.hpp"
 
 #include <algorithm>
-#include <initializer_list>
 
-#include "libha/core/base/digest.hpp"
 #include "libha/core/base/host_text.hpp"
-#include "libha/core/base/machine_guid.hpp"
 #include "libha/core/detect/fenceable.hpp"
 #include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/guest_orders.hpp"
 #include "libha/core/guests/target.hpp"
+#include "libha/core/member/identity_reply.hpp"
 #include "libha/core/member/own_lease.hpp"
 #include "libha/core/model/host_note.hpp"
 
@@ -17,13 +15,6 @@ namespace wardom::core {
 namespace {
 
 constexpr Duration kWordLasts = std::chrono::seconds{5};
-
-std::uint64_t digest_of_ids(std::initializer_list<Bits128> ids) {
-  Digest digest;
-  for (const auto& id : ids)
-    for (const auto byte : id.bytes) digest.byte(byte);
-  return digest.value();
-}
 
 ProblemId fence_problem(const Evidence& evidence, const Board& board, const StorageFence& fence) {
   if (!evidence.has(fence.host)) return "host-storage-fenced/removed"_problem;
@@ -75,9 +66,7 @@ void FenceExchange::on_reply(HostId from, const FenceReply& reply, Instant now) 
   if (!member.disk.silence.lasted(disk_silent_after(settings_.timing)) ||
       (member.heard(now, settings_.timing) && !member.beats.newest->incarnation.is_none()))
     return;
-  const bool same_machine = !slot->machine_id.is_zero() && !is_placeholder_guid(slot->dmi_uuid) &&
-                            reply.machine == digest_of_ids({slot->machine_id, slot->dmi_uuid});
-  evidence_.on_successor(from, {asked->second.boot, same_machine});
+  evidence_.on_successor(from, {asked->second.boot, is_from_its_machine(reply, member)});
 }
 
 const Slot* FenceExchange::slot_of(HostId host, const Incarnation& boot) const {
@@ -104,16 +93,14 @@ FenceWord FenceExchange::word_for(HostId host, Turn& turn) {
           ended.empty() ? GuestId{} : ended[question.turn++ % ended.size()]};
 }
 
-bool FenceExchange::add_words(std::vector<BeatWord>& words, Turn& turn) {
+void FenceExchange::add_words(std::vector<BeatWord>& words, Turn& turn) {
   const auto& own = settings_.identity;
   std::erase_if(told_, [&](const auto& one) { return turn.now.at - one.second.at > kWordLasts; });
   for (auto& word : words) {
     word.fence = word_for(word.to, turn);
     if (const auto told = told_.find(word.to); told != told_.end())
-      word.fence_reply = {told->second.token, digest_of_ids({own.boot_id}),
-                          digest_of_ids({own.machine_id, own.dmi_uuid})};
+      word.fence_reply = identity_reply(told->second.token, own);
   }
-  return !told_.empty();
 }
 
 void FenceExchange::add_fence_problems(const StorageFence& fence,

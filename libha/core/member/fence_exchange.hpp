@@ -26,8 +26,8 @@ class FenceExchange {
   // Any authenticated beat that says something of a fence, even a replayed one: a boot that was
   // fenced stays so, and a reply counts by its token.
   void on_beat(const Beat& beat, Turn& turn);
-  // Completes what the next beat says to each addressee. true: it has a reply.
-  bool add_words(std::vector<BeatWord>& words, Turn& turn);
+  // Completes what the next beat says to each addressee.
+  void add_words(std::vector<BeatWord>& words, Turn& turn);
   void add_problems(std::vector<Problem>& list, Instant now) const;
 
  private:

@@ -9,6 +9,7 @@
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/core/detect/majority.hpp"
+#include "libha/core/member/identity_reply.hpp"
 #include "libha/core/member/peers.hpp"
 #include "libha/core/model/host_note.hpp"
 
@@ -26,7 +27,33 @@ GrantExchange::GrantExchange(const MemberSettings& settings, Evidence& evidence,
       by_operator_(by_operator),
       outage_({settings.self, settings.ride_out || settings.majority_timeout != Duration{},
                settings.grants_always},
-              settings.timing) {}
+              settings.timing),
+      long_grants_(settings, evidence) {}
+
+void GrantExchange::recall(const BootJournal& journal, Instant now) {
+  recalled_directory_ = journal.directory;
+  long_grants_.recall(journal, now);
+}
+
+void GrantExchange::forget_recalled() {
+  recalled_directory_.clear();
+  set_directory();
+}
+
+void GrantExchange::write(BootJournal& journal) const {
+  journal.directory = last_directory();
+  long_grants_.write(journal);
+}
+
+const std::vector<Proposer>& GrantExchange::last_directory() const {
+  const auto& read = board_.lock().value.directory;
+  return read.empty() ? recalled_directory_ : read;
+}
+
+bool GrantExchange::has_own_verdict() const {
+  const auto& known = evidence_.of(settings_.self).recalled;
+  return lease_.has_verdict() || (known.has_verdict && known.newest == lease_.incarnation());
+}
 
 void GrantExchange::on_ready(const VolumeReady& ready) {
   if (ready.incarnation != evidence_.own()) {
@@ -41,10 +68,38 @@ void GrantExchange::on_ready(const VolumeReady& ready) {
 // of the turn.
 void GrantExchange::on_beat(const Beat& beat, Instant now) {
   outage_.on_rights(lease_.rights(), lease_.ready(), now);
-  if (beat.word.granted != 0) outage_.on_beat(beat, whom_to_ask(now));
+  long_grants_.on_beat(beat, now);
+  if (beat.word.granted != 0) {
+    outage_.on_beat(beat, whom_to_ask(now));
+    if (beat.word.granted_to == lease_.incarnation() && beat.level >= kFourthLevel)
+      take_long_grant(beat.from, outage_.stamp_of(beat.word.granted));
+  }
   if (beat.request == 0 || !outage_.grants(now, beat.level) || is_blocklisted(beat)) return;
+  if (!lease_.ready() && beat.level >= kFourthLevel) to_answer_[beat.from] = beat.request;
   evidence_.grant(beat.from);
   outage_.granted(beat, now);
+}
+
+void GrantExchange::on_identity_reply(const Beat& beat) {
+  const auto* member = evidence_.find(beat.from);
+  const auto stamp = outage_.stamp_of(beat.word.fence_reply.token);
+  if (member == nullptr || !stamp || beat.volume_ok) return;
+  const bool is_that_host =
+      beat.incarnation.is_none()
+          ? member->machine_is_known() && is_from_its_machine(beat.word.fence_reply, *member)
+          : beat.incarnation == member->newest_boot();
+  if (!is_that_host) return;
+  answered_[beat.from] = std::max(answered_[beat.from], *stamp);
+}
+
+// Below that level the other host may boot a release that knows of no long grants.
+void GrantExchange::take_long_grant(HostId from, std::optional<Instant> at) {
+  if (at && lease_.level() >= kFourthLevel) long_grants_.take(from, *at);
+}
+
+std::optional<Duration> GrantExchange::long_grant_left(Instant now) const {
+  const auto until = long_grants_.lasts_until();
+  return until && *until > now && outage_.asks() ? std::optional(*until - now) : std::nullopt;
 }
 
 // Its guests run elsewhere, and its lease is to end.
@@ -56,6 +111,7 @@ bool GrantExchange::is_blocklisted(const Beat& beat) const {
 // A host that is asked under one version is asked under the next one too, if that also names it. A
 // version that this host has not seen may not have named it: then it times every silence from zero.
 void GrantExchange::follow_directory(Instant now) {
+  long_grants_.start(now);
   const auto& lock = board_.lock();
   const bool named = std::ranges::any_of(lock.value.directory, [&](const Proposer& one) {
     return one.host == settings_.self && !one.guardian;
@@ -69,15 +125,17 @@ void GrantExchange::follow_directory(Instant now) {
   if (lock.version != directory_seen_ || lease_.level() != level_seen_) set_directory();
   directory_seen_ = lock.version;
   level_seen_ = lease_.level();
-  if (named && !first_seen_) first_seen_ = now;
+  if ((named || (outage_.asks() && !recalled_directory_.empty())) && !first_seen_)
+    first_seen_ = now;
   for (const HostId host : settings_.members)
     evidence_.set_dead(host, machine_is_dead(board_, evidence_.of(host)), now);
 }
 
 // The terms name the directory even without a timeout: others' terms are compared with it.
-// Until the lock has been read, the members stand in for it: they are mostly the same hosts.
+// If no daemon of this boot has read it, the members stand in for it: they are mostly the same
+// hosts.
 void GrantExchange::set_directory() {
-  auto directory = board_.lock().value.directory;
+  auto directory = last_directory();
   if (directory.empty())
     for (const HostId host : settings_.members) directory.push_back({host, false});
   std::vector<HostId> hosts;
@@ -95,11 +153,20 @@ void GrantExchange::set_directory() {
 void GrantExchange::tick(Turn& turn) {
   outage_.on_rights(lease_.rights(), lease_.ready(), turn.now.at);
   outage_.forget_old_requests(turn.now.at);
-  const auto asking = whom_to_ask(turn.now.at);
-  if (const auto stamp = outage_.complete(asking); stamp && settings_.ride_out)
-    turn.orders.extends.push_back(
-        {*stamp, asking.unasked, 0, asking.off.empty() ? 0 : asking.under.digest});
+  auto asking = whom_to_ask(turn.now.at);
+  // An operator's word may be a mistake, and has to end when it is withdrawn.
+  for (const auto& [host, off] : asking.off)
+    if (!by_operator_.stays_off(host)) take_long_grant(host, off);
+  if (const auto until = long_grants_.lasts_until()) {
+    auto& off = asking.off[long_grants_.partner()];
+    off = std::max(off, *until);
+  }
   const auto& terms = evidence_.majority_terms();
+  if (const auto stamp = outage_.complete(asking); stamp && settings_.ride_out)
+    turn.orders.extends.push_back({*stamp, asking.unasked});
+  if (settings_.ride_out && terms.directory != 0)
+    if (const auto stamp = outage_.by_terms(asking))
+      turn.orders.extends.push_back({*stamp, asking.unasked, 0, asking.under.digest});
   if (const auto stamp = outage_.by_majority(asking); stamp && terms.timeout_ms != 0)
     turn.orders.extends.push_back({*stamp, {}, asking.under.digest});
   const auto since = outage_.riding_since();
@@ -128,7 +195,7 @@ void GrantExchange::add_request(Beat& beat, Instant now) const {
   beat.request_under = beat.request == 0 ? DirectoryWord{} : asking.under;
 }
 
-std::vector<BeatWord> GrantExchange::replies(Instant now) const {
+std::vector<BeatWord> GrantExchange::replies(const Beat& beat, Instant now) {
   std::vector<BeatWord> replies;
   replies.reserve(settings_.members.size());
   const auto under = sure_of_directory() ? std::optional(known_directory()) : std::nullopt;
@@ -136,6 +203,7 @@ std::vector<BeatWord> GrantExchange::replies(Instant now) const {
   // must grant nothing, and under a hold only its reset can see to that.
   const bool lives = lease_.ready() || (lease_.under_hold() && !lease_.joined().stays_up);
   const bool may_grant = lives && (under || lease_.level() >= kThirdLevel);
+  const bool echoes = lease_.heartbeats_late(now) || evidence_.directory().size() == 2;
   for (HostId host : settings_.members) {
     if (host == settings_.self) continue;
     BeatWord reply;
@@ -143,21 +211,26 @@ std::vector<BeatWord> GrantExchange::replies(Instant now) const {
     const auto& peer = evidence_.of(host);
     reply.knows = peer.incarnation().number;
     if (const auto& heard = peer.beats.newest;
-        heard && heard->incarnation.number == reply.knows && lease_.heartbeats_late(now))
+        heard && heard->incarnation.number == reply.knows && echoes)
       reply.echo = heard->outage.clock;
-    if (may_grant && !peer_has_verdict(evidence_, board_, host))
-      outage_.say(reply, host, under, now);
+    if (!has_known_verdict(evidence_, board_, host)) {
+      if (may_grant) outage_.say(reply, host, under, now);
+      if (const auto asked = to_answer_.find(host); asked != to_answer_.end())
+        reply.fence_reply = identity_reply(asked->second, settings_.identity);
+    }
     replies.push_back(reply);
   }
+  to_answer_.clear();
+  long_grants_.on_sending(beat, replies, now);
   return replies;
 }
 
 std::vector<HostId> GrantExchange::dead_proposers() const {
   std::vector<HostId> dead;
   if (!settings_.ride_out) return dead;
-  for (const auto& one : board_.lock().value.directory)
+  for (const auto& one : last_directory())
     if (dead.size() < kMaxUnasked && one.host != settings_.self && evidence_.has(one.host) &&
-        peer_has_verdict(evidence_, board_, one.host))
+        has_known_verdict(evidence_, board_, one.host))
       dead.push_back(one.host);
   return dead;
 }
@@ -180,26 +253,28 @@ DirectoryWord GrantExchange::known_directory() const {
 Outage::Asking GrantExchange::whom_to_ask(Instant now) const {
   Outage::Asking asking;
   const auto& lock = board_.lock();
-  if (!outage_.asks() || lease_.has_verdict()) return asking;
-  if (!sure_of_directory() || lock.version == LockVersion{}) {
-    const auto& terms = evidence_.majority_terms();
-    if (terms.timeout_ms == 0) return asking;
+  if (!outage_.asks() || has_own_verdict()) return asking;
+  const auto& terms = evidence_.majority_terms();
+  if (sure_of_directory() && lock.version != LockVersion{}) {
+    asking.under = known_directory();
+    for (const auto& one : lock.value.directory) asking.asked.push_back(one.host);
+  } else if (terms.directory != 0) {
     asking.under.digest = terms.directory;
     asking.asked = evidence_.directory();
-    std::erase(asking.asked, settings_.self);
+  } else {
     return asking;
   }
-  asking.under = known_directory();
   // A verdict may have been read before the ballot that made its author the owner. It may name a
   // host that has changed the directory since and will not answer; that host is asked all the same.
   if (board_.newest_decision().version <= lock.version) asking.unasked = dead_proposers();
-  const auto& dead = asking.unasked;
-  for (const auto& one : lock.value.directory)
-    if (one.host != settings_.self && std::ranges::find(dead, one.host) == dead.end())
-      asking.asked.push_back(one.host);
-  if (evidence_.majority_terms().directory == 0) return asking;
+  std::erase_if(asking.asked, [&](HostId host) {
+    return host == settings_.self || std::ranges::count(asking.unasked, host) != 0;
+  });
+  if (terms.directory == 0) return asking;
   for (const HostId host : asking.asked) {
     if (const auto off = credibly_off_at(evidence_, host, now)) asking.off[host] = *off;
+    if (const auto answer = answered_.find(host); answer != answered_.end())
+      asking.off[host] = std::max(asking.off[host], answer->second);
     if (by_operator_.stays_off(host)) asking.off[host] = now;
   }
   return asking;
@@ -210,10 +285,16 @@ std::optional<OutageLimit> GrantExchange::limit(Instant now) const {
   if (!lease_.ready() || !first_seen_ || now - *first_seen_ < volume_patience(settings_.timing))
     return std::nullopt;
   auto unasked = dead_proposers();
-  for (const HostId host : settings_.members)
-    if (by_operator_.stays_off(host) && std::ranges::count(unasked, host) == 0)
+  for (const HostId host : settings_.members) {
+    const auto answer = answered_.find(host);
+    const bool answers =
+        answer != answered_.end() && now - answer->second <= settings_.timing.feed_window / 4;
+    if ((answers || by_operator_.stays_off(host)) && std::ranges::count(unasked, host) == 0)
       unasked.push_back(host);
-  return outage_limit(settings_, evidence_, board_, unasked, now);
+  }
+  auto limit = outage_limit(settings_, evidence_, board_, unasked, now);
+  if (limit.longest && long_grant_left(now)) limit.longest = settings_.boot_timeout;
+  return limit;
 }
 
 // For how long, and why, this host's guests live on.
@@ -226,7 +307,7 @@ void GrantExchange::add_countdown(std::vector<Problem>& list, Instant now) const
     const auto by_all = std::max(written, outage_.granted_by_all().value_or(written));
     const auto by_any = lease_.rights().feed_until - window;
     const RideOut ride{now - *since, now - by_all, now - by_any,
-                       outage_.missing(whom_to_ask(now), now)};
+                       outage_.missing(whom_to_ask(now), now), long_grant_left(now)};
     if (alone)
       add_time_left(*alone, settings_, ride);
     else
@@ -237,7 +318,7 @@ void GrantExchange::add_countdown(std::vector<Problem>& list, Instant now) const
 
 void GrantExchange::add_problems(std::vector<Problem>& list, Instant now) const {
   const auto before = limit(now);
-  if (before) add_outage_problems(list, *before, settings_, evidence_);
+  if (before && !long_grant_left(now)) add_outage_problems(list, *before, settings_, evidence_);
   add_countdown(list, now);
   if (!outage_.asks() || !policy_.asks(now)) return;
   const auto asking = whom_to_ask(now);
@@ -247,7 +328,7 @@ void GrantExchange::add_problems(std::vector<Problem>& list, Instant now) const 
       2 * (asking.asked.size() + 1 - missing.size()) > evidence_.directory().size();
   if (asking.under.digest == 0)
     list.push_back({"lease-not-extended/no-lock"_problem, about(settings_.self)});
-  else if (!missing.empty() && !majority_grants)
+  else if (!missing.empty() && !majority_grants && !long_grant_left(now))
     list.push_back({"lease-not-extended"_problem, about(settings_.self), {{"others", missing}}});
 }
 

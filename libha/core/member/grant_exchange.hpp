@@ -1,14 +1,20 @@
 // This host's part in an outage of the state volume (detect/outage.hpp): it requests grants from
 // the hosts of the lock's directory, grants their requests, and has the keeper extend the lease
 // once all of them, or a majority, have granted.
+//
+// A daemon without its keeper, as after a boot in the outage, times no silence. It answers a
+// request with its identity, which counts like an off reading.
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <optional>
 #include <vector>
 
 #include "libha/core/detect/evidence.hpp"
 #include "libha/core/detect/outage.hpp"
 #include "libha/core/lock/domain_lock.hpp"
+#include "libha/core/member/long_grants.hpp"
 #include "libha/core/member/member_settings.hpp"
 #include "libha/core/member/outage_limit.hpp"
 #include "libha/core/member/outage_override.hpp"
@@ -26,11 +32,17 @@ class GrantExchange {
                 const DomainLock& domain_lock, const OwnLease& lease, const SelfFencePolicy& policy,
                 const OutageOverride& by_operator);
 
+  void recall(const BootJournal& journal, Instant now);
+  void forget_recalled();
+  void write(BootJournal& journal) const;
+
   // Before the evidence learns of this incarnation.
   void on_ready(const VolumeReady& ready);
   void on_stamp(const AskStamp& stamp) { outage_.on_stamp(stamp); }
   // Takes the grant and the request that a fresh beat may carry.
   void on_beat(const Beat& beat, Instant now);
+  // Any beat, also one that the evidence has not taken for lack of an incarnation.
+  void on_identity_reply(const Beat& beat);
   // Tells the evidence the directory, who of it is dead, and since when the others have had to ask
   // this host for grants.
   void follow_directory(Instant now);
@@ -39,8 +51,8 @@ class GrantExchange {
 
   // Puts this host's own request, and the count of its grants, into its next beat.
   void add_request(Beat& beat, Instant now) const;
-  // What the next beat says to each addressee alone, grants among it.
-  std::vector<BeatWord> replies(Instant now) const;
+  // What this beat says to each addressee alone, grants among it.
+  std::vector<BeatWord> replies(const Beat& beat, Instant now);
   // The hosts of the directory that need not be asked: their newest known boot is proved dead.
   // At most kMaxUnasked; any others are asked, and never grant.
   std::vector<HostId> dead_proposers() const;
@@ -57,6 +69,10 @@ class GrantExchange {
 
  private:
   void set_directory();
+  const std::vector<Proposer>& last_directory() const;
+  bool has_own_verdict() const;
+  void take_long_grant(HostId from, std::optional<Instant> at);
+  std::optional<Duration> long_grant_left(Instant now) const;
   bool is_blocklisted(const Beat& beat) const;
   void add_countdown(std::vector<Problem>& list, Instant now) const;
   bool sure_of_directory() const;
@@ -72,7 +88,11 @@ class GrantExchange {
   const OutageOverride& by_operator_;
 
   Outage outage_;
-  LockVersion directory_seen_;  // by the last follow_directory()
+  LongGrants long_grants_;
+  std::vector<Proposer> recalled_directory_;
+  std::map<HostId, std::uint64_t> to_answer_;  // requests that came while there was no keeper
+  std::map<HostId, Instant> answered_;         // own requests, by hosts without theirs
+  LockVersion directory_seen_;                 // by the last follow_directory()
   Level level_seen_;
   std::optional<Instant> first_seen_;      // when a directory was
   std::optional<Instant> reported_since_;  // on_grants_since(), as reported last

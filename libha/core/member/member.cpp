@@ -23,6 +23,7 @@
 #include "libha/core/member/election.hpp"
 #include "libha/core/member/fence_exchange.hpp"
 #include "libha/core/member/grant_exchange.hpp"
+#include "libha/core/member/host_journal.hpp"
 #include "libha/core/member/isolation_timer.hpp"
 #include "libha/core/member/member_status.hpp"
 #include "libha/core/member/mixed_versions.hpp"
@@ -73,6 +74,28 @@ Member::Member(MemberSettings settings)
 
 Member::~Member() = default;
 
+void Member::recall(const BootJournal& stored, Instant now) {
+  const auto journal = still_valid(stored, settings_, now);
+  recall_hosts(journal, evidence_, now);
+  grants_->recall(journal, now);
+  override_->recall(journal, now);
+  target_->recall(journal);
+}
+
+void Member::forget_recalled() {
+  evidence_.forget_recalled();
+  grants_->forget_recalled();
+}
+
+void Member::write(BootJournal& journal, Instant now) const {
+  journal.level = std::max(journal.level, level());
+  write_hosts(journal, settings_, evidence_, board_, now);
+  grants_->write(journal);
+  override_->write(journal);
+  target_->write(journal);
+  renew_watch(journal, settings_.timing, now);
+}
+
 // ---- the tick -----------------------------------------------------------------------------------
 
 void Member::tick(Now now, Orders& orders) {
@@ -88,7 +111,8 @@ void Member::tick(Now now, Orders& orders) {
   const Groups groups = elect(turn);
   // Decide. The decider and the target go by one answer to whether this host may act.
   const bool acting = volume_->may_act(now.at) && !shutdown_->leaving();
-  const BmcRoster::Standing standing{level(), shutdown_->leaving() || shutdown_->restarting()};
+  const BmcRoster::Standing standing{level(), shutdown_->leaving() || shutdown_->restarting(),
+                                     lease_->heartbeats_late(now.at)};
   const LockView lock = bmcs_->plan(election_->last_view(), standing, turn);
   decider_->tick(lock, acting, target_->hypervisor_ok(), turn);
   // Run guests. Isolation responses depend on whether this host decides after its decider's tick.
@@ -220,9 +244,11 @@ void Member::send_beat(Turn& turn) {
   const auto due = beats_->take_due(beat, quorum_.states(), turn.now.at);
   if (due.slot) turn.orders.publish.push_back(make_slot_content(beat, turn.now.at));
   if (!due.beat) return;
-  turn.orders.words = grants_->replies(turn.now.at);
-  // A host that has booted behind a fence cannot read the domain's level.
-  if (fences_->add_words(turn.orders.words, turn)) beat.level = std::max(beat.level, kThirdLevel);
+  auto& words = turn.orders.words = grants_->replies(beat, turn.now.at);
+  fences_->add_words(words, turn);
+  // A host that has booted behind a fence, or in an outage, cannot read the domain's level.
+  if (std::ranges::any_of(words, [](const auto& word) { return word.fence_reply.token != 0; }))
+    beat.level = std::max(beat.level, kThirdLevel);
   beats_->send(beat, turn);
 }
 
@@ -435,6 +461,7 @@ void Member::take(const BeatSeen& seen, Turn& turn) {
   BeatNews news = BeatNews::none;
   if (beat.word.fence.token != 0 || beat.word.fence_reply.token != 0) {
     fences_->on_beat(beat, turn);
+    grants_->on_identity_reply(beat);
     scheduler_->mark_dirty();
   }
   if (same_members(beat.config_digest, settings_.config_digest)) {

@@ -57,6 +57,13 @@ class Member {
   explicit Member(MemberSettings settings);
   ~Member();
 
+  // What the previous daemon of this boot has left. Before the first input.
+  void recall(const BootJournal& stored, Instant now);
+  // It was of another state volume. Before the first VolumeReady.
+  void forget_recalled();
+  // Brings it up to date. It allocates only for what is new.
+  void write(BootJournal& journal, Instant now) const;
+
   void step(const Input& input, Now now, Orders& orders);
   // Nine inputs of ten are beats: the same, without a copy.
   void step(const BeatSeen& beat, Now now, Orders& orders);

@@ -38,6 +38,8 @@ struct MemberSettings {
   Levels speaks;          // the format levels that this daemon reads and writes
   std::uint64_t seed{0};  // of the ids drawn
   Identity identity{};
+  // Of long_grants.hpp. All hosts must agree on it, so only the simulator changes it.
+  Duration boot_timeout{std::chrono::minutes{10}};
 };
 
 }  // namespace wardom::core

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "libha/core/base/check.hpp"
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/detect/majority.hpp"
 #include "libha/core/member/peers.hpp"
@@ -35,10 +36,11 @@ bool refuses_grants(const MemberEvidence& member, const MemberSettings& settings
          slot->majority.timeout_ms == 0;
 }
 
-// Its daemon has not read the lock, as after a restart in the outage.
+// Earlier releases count a daemon that has not read the lock only towards a majority.
 bool serves_only_a_majority(const MemberEvidence& member) {
   const auto& beat = member.beats.newest;
-  return beat && beat->request != 0 && beat->request_under.version == LockVersion{};
+  return beat && beat->request != 0 && beat->request_under.version == LockVersion{} &&
+         beat->level < kFourthLevel;
 }
 
 Problem cause_of(const OutageLimit& limit, const Evidence& evidence, bool ride_out) {
@@ -79,7 +81,8 @@ std::string whole_seconds_of(Duration time) {
 }
 
 bool all_grant(const MemberSettings& settings, const RideOut& ride) {
-  return settings.ride_out && ride.since_all <= settings.timing.feed_window / 4;
+  return settings.ride_out && !(ride.long_grant_left && !ride.missing.empty()) &&
+         ride.since_all <= settings.timing.feed_window / 4;
 }
 
 }  // namespace
@@ -128,6 +131,9 @@ void add_time_left(Problem& problem, const MemberSettings& settings, const RideO
   const auto grace = limit_without_grants(settings.timing);
   if (ride.since_any > settings.timing.feed_window / 4)
     problem.arguments.emplace_back("killed_in", whole_seconds_of(grace - ride.since_any));
+  else if (ride.long_grant_left && !ride.missing.empty())
+    problem.arguments.emplace_back("killed_within",
+                                   whole_seconds_of(*ride.long_grant_left + grace));
   else if (!all_grant(settings, ride))
     problem.arguments.emplace_back(
         "killed_within", whole_seconds_of(settings.majority_timeout + grace - ride.since_all));

@@ -28,6 +28,7 @@ struct RideOut {
   Duration since_all;             // since its last heartbeat, or grants from all
   Duration since_any;             // since the moment from which its window counts
   std::vector<HostId> missing{};  // whose grants
+  std::optional<Duration> long_grant_left{};
 };
 Problem ride_out_problem(const MemberSettings& settings, const RideOut& ride);
 // When the guests are killed for lack of grants, and what can stop that.

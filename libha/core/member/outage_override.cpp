@@ -12,6 +12,19 @@
 
 namespace wardom::core {
 
+void OutageOverride::recall(const BootJournal& journal, Instant now) {
+  serial_ = journal.override_serial;
+  hold_until_ = journal.held_until;
+  for (const auto& one : journal.hosts) stays_off_[evidence_.index_of(one.host)] = one.stays_off;
+  outage_seen_ = now;
+}
+
+void OutageOverride::write(BootJournal& journal) const {
+  journal.override_serial = serial_;
+  journal.held_until = hold_until_;
+  for (auto& one : journal.hosts) one.stays_off = stays_off(one.host);
+}
+
 void OutageOverride::on_command(const OutageCommand& command, Turn& turn) {
   const Instant now = turn.now.at;
   if (auto why = why_refused(command, now); !why.empty()) {

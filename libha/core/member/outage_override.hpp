@@ -20,6 +20,9 @@ class OutageOverride {
   OutageOverride(const MemberSettings& settings, const Evidence& evidence, const OwnLease& lease)
       : settings_(settings), evidence_(evidence), lease_(lease) {}
 
+  void recall(const BootJournal& journal, Instant now);
+  void write(BootJournal& journal) const;
+
   void on_command(const OutageCommand& command, Turn& turn);
   void on_beat(const Beat& beat, Instant now);
   void tick(Instant now);

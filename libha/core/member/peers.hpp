@@ -13,6 +13,13 @@ inline bool peer_has_verdict(const Evidence& evidence, const Board& board, HostI
   return !incarnation.is_none() && board.verdict_on(peer, incarnation) != nullptr;
 }
 
+// The same, also by what the previous daemon had read.
+inline bool has_known_verdict(const Evidence& evidence, const Board& board, HostId host) {
+  const auto& member = evidence.of(host);
+  if (member.recalled.has_verdict && member.recalled.newest == member.newest_boot()) return true;
+  return member.newest_boot() == member.incarnation() && peer_has_verdict(evidence, board, host);
+}
+
 // The whole machine is dead, its corosync too: a host that has released its incarnation lives on.
 bool machine_is_dead(const Board& board, const MemberEvidence& member);
 

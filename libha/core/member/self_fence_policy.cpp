@@ -32,7 +32,7 @@ void SelfFencePolicy::tick(bool held, Instant now) {
   // Below that level a host with the volume grants nothing.
   if (lease_.heartbeats_late(now) && lease_.level() >= kFourthLevel) {
     late_at_ = now;
-    common_ = common_ || outage_is_common(now);
+    common_ = common_ || outage_is_common(now) || !knows_its_guests();
     reason = weigh(held, now);
   }
   if (!lease_.heartbeats_late(now)) disks_outlasted_ = false;
@@ -66,8 +66,7 @@ SelfFencePolicy::Reason SelfFencePolicy::weigh(bool held, Instant now) const {
   });
   if (!alone) return Reason::not_alone;
   if (held) return Reason::held;
-  // A daemon that has started in the outage does not know its guests.
-  if (!target_.loaded()) return Reason::disks_work;
+  if (!knows_its_guests()) return weigh_blindly(now);
   std::vector<const GuestEntry*> down;
   for (const auto* entry : own_guests()) {
     if (works_here(entry->guest, now) || has_left_by_post_copy(entry->guest, now))
@@ -89,6 +88,25 @@ SelfFencePolicy::Reason SelfFencePolicy::weigh(bool held, Instant now) const {
   const bool idle =
       slot && says(*slot, NoLease::idle) && board_.lock().value.owner.host != settings_.self;
   return idle ? Reason::idle : Reason::no_guest;
+}
+
+// Not if this daemon has started in the outage. The table outlasts a restart of the keeper.
+bool SelfFencePolicy::knows_its_guests() const {
+  return target_.loaded() || !board_.table(settings_.self).record.guests.empty();
+}
+
+// No disk is probed then, so only the storage network tells.
+SelfFencePolicy::Reason SelfFencePolicy::weigh_blindly(Instant now) const {
+  const bool runs_some = std::ranges::any_of(lease_.joined().listed, [&](const ListedGuest& one) {
+    return runs(target_.seen(one.guest));
+  });
+  if (!runs_some || evidence_.fresh_on(Link::storage, now).count() > 1) return Reason::disks_work;
+  const bool taken = std::ranges::any_of(evidence_.members(), [&](HostId host) {
+    const auto* beat = beat_of(host, now);
+    return beat != nullptr && beat->volume_ok && beat->hypervisor_ok && !beat->outage.takes_none &&
+           !has_storage_fault(*beat, board_);
+  });
+  return taken ? Reason::restart_helps : Reason::no_taker;
 }
 
 // Also those that it has given up without being able to record that.

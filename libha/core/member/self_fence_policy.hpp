@@ -52,6 +52,8 @@ class SelfFencePolicy {
   const Beat* beat_of(HostId peer, Instant now) const;
   bool outage_is_common(Instant now) const;
   Reason weigh(bool held, Instant now) const;
+  bool knows_its_guests() const;
+  Reason weigh_blindly(Instant now) const;
   std::vector<const GuestEntry*> own_guests() const;
   bool is_recorded_running(GuestId guest) const;
   bool is_to_run(const GuestEntry& entry, Instant now) const;

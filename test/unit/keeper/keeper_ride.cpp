@@ -130,3 +130,21 @@ TEST_CASE("an_off_reading_counts_only_in_the_directory_that_the_heartbeats_name"
   ride.submitted(at(2s), {}, {0, 78});
   CHECK_FALSE(ride.accept(grants, at(1s)));
 }
+
+TEST_CASE("a_successor_goes_by_what_all_heartbeats_say_that_may_be_read") {
+  const bool rode_out = GENERATE(true, false);
+  Ride first(rode_out, kRideWindow);
+  first.submitted(at(0s), {kTwo, kThree}, {9000, 77});
+  CHECK_FALSE(first.kept());
+  first.acknowledged(at(0s));
+  first.submitted(at(1s), {kThree}, {2000, 77});
+  Ride next(true, kRideWindow);
+  next.resume(first.kept().value());
+  CHECK_FALSE(allows(next, first.stamp(at(4s))));
+  const auto stamp = next.stamp(at(5s));
+  CHECK(allows(next, stamp, {kThree}) == rode_out);
+  CHECK_FALSE(allows(next, stamp, {kTwo}));
+  CHECK(next.accept({stamp, {}, 77}, at(0s)) == at(2s));
+  first.submitted(at(2s), {}, {2000, 78});
+  CHECK(first.kept().value().majority == MajorityTerms{});
+}

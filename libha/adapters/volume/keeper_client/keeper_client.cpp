@@ -4,6 +4,7 @@
 #include <sys/eventfd.h>
 #include <sys/random.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <time.h>
 #include <unistd.h>
@@ -131,6 +132,7 @@ class KeeperClient::Worker {
   void serve() {
     while (true) {
       const auto now = proc::raw_now();
+      if (fd_ >= 0 && has_successor(now)) lose("wardom-keeper was restarted");
       if (fd_ < 0 && now >= next_connect_) connect(now);
       expire(now);
       wait();
@@ -164,7 +166,22 @@ class KeeperClient::Worker {
 
   // --- the connection
 
+  // 0: there is no socket.
+  ino_t socket_inode() const {
+    struct stat there {};
+    return ::stat(socket_.c_str(), &there) == 0 ? there.st_ino : 0;
+  }
+
+  // A keeper that is killed keeps its connections for as long as its I/O hangs.
+  bool has_successor(Instant now) {
+    if (now < next_check_) return false;
+    next_check_ = now + kReconnectMax / 2;
+    const auto inode = socket_inode();
+    return inode != 0 && inode != inode_;
+  }
+
   void connect(Instant now) {
+    inode_ = socket_inode();
     pause_ = std::clamp(pause_ * 2, kReconnectMin, kReconnectMax);
     next_connect_ = now + pause_;
     sockaddr_un address{};
@@ -400,6 +417,8 @@ class KeeperClient::Worker {
   int fd_{-1};
   bool ready_{false};
   std::string reason_;
+  ino_t inode_{0};  // of the socket, at the connect
+  Instant next_check_;
   Instant next_connect_;
   Duration pause_{};
   Duration patience_{};

@@ -15,7 +15,7 @@ namespace wardom::keeper_client {
 
 inline constexpr const char* kDefaultSocket = "/run/wardom/keeper.sock";
 inline constexpr Duration kReconnectMin = std::chrono::milliseconds{50};
-inline constexpr Duration kReconnectMax = std::chrono::seconds{2};
+inline constexpr Duration kReconnectMax = std::chrono::milliseconds{400};
 inline constexpr std::size_t kMaxTickets = 1024;  // unanswered at a time
 inline constexpr std::size_t kMaxOutboxBytes = 16 * 1024 * 1024;
 

@@ -68,7 +68,7 @@ TEST_CASE("from_level_4_on_a_host_with_the_volume_grants_and_names_its_grantee")
   asks.level = kFourthLevel;
   asks.request = 77;
   rig.grants.on_beat(asks, at(1000));
-  CHECK(rig.grants.replies(at(1000)).at(0).granted == 77);
+  CHECK(rig.grants.replies({}, at(1000)).at(0).granted == 77);
   const auto granting = rig.request(1100).outage;
   CHECK(granting.grantees == MemberSet{}.set(1));
   const auto later = rig.request(4000).outage;
@@ -81,10 +81,10 @@ TEST_CASE("below_level_4_only_a_host_that_has_lost_the_volume_too_grants") {
   Beat asks = rig.next_beat(kPeer);
   asks.request = 77;
   rig.grants.on_beat(asks, at(1000));
-  CHECK(rig.grants.replies(at(1000)).at(0).granted == 0);
+  CHECK(rig.grants.replies({}, at(1000)).at(0).granted == 0);
   rig.grants.on_beat(asks, at(6000));
-  CHECK(rig.grants.replies(at(6000)).at(0).granted == 77);
-  CHECK(rig.grants.replies(at(6000)).at(1).granted == 0);
+  CHECK(rig.grants.replies({}, at(6000)).at(0).granted == 77);
+  CHECK(rig.grants.replies({}, at(6000)).at(1).granted == 0);
 }
 
 TEST_CASE("a_missed_lock_version_restarts_the_time_since_this_host_is_asked") {
