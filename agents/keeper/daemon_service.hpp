@@ -69,6 +69,7 @@ class DaemonService {
   [[nodiscard]] bool holds_nothing() const;
   // The daemon's part of a heartbeat.
   void publish(Slot& slot) const;
+  bool is_at_work() const { return view_.progress != 0 && !grants_only_; }
   [[nodiscard]] const MajorityTerms& majority() const { return majority_; }
   // What the last daemon spoke, also an earlier keeper's; none: nobody knows of one.
   [[nodiscard]] std::optional<Levels> daemon_levels() const { return daemon_levels_; }

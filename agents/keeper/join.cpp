@@ -507,6 +507,11 @@ std::optional<Slot> own_slot_found(const Joined& joined) {
   return own ? std::optional(found.slot) : std::nullopt;
 }
 
+GuestFilter changes_found(const Joined& joined) {
+  const auto found = newest(joined.slot);
+  return found.state == ExtentState::valid ? found.slot.changed : GuestFilter{};
+}
+
 LockVersion votes_found(const disk::CellExtents& slot, const Bits128& boot_id) {
   const auto found = newest(slot);
   const bool same = found.state == ExtentState::valid && found.slot.boot_id == boot_id;

@@ -61,6 +61,8 @@ std::optional<Levels> speaks_found(const disk::CellExtents& slot, const Bits128&
 
 // nullopt: the slot, as found, is not of the incarnation that has joined.
 std::optional<Slot> own_slot_found(const Joined& joined);
+// Slot::changed, of whichever boot.
+GuestFilter changes_found(const Joined& joined);
 
 // What the slot, as found, states of the quorum device's vote: corosync may have kept that of this
 // boot. After another boot there is none.

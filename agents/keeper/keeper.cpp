@@ -7,6 +7,7 @@
 
 #include "libha/base/proc/notify.hpp"
 #include "libha/base/proc/replace_file.hpp"
+#include "libha/core/base/local_formats.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/core/base/timing.hpp"
 #include "libha/wire/slot.hpp"
@@ -16,7 +17,12 @@ namespace wardom::keeper {
 using disk::raw_now;
 
 Keeper::Keeper(Options options, Identity identity, RunLock lock)
-    : options_(std::move(options)), identity_(identity), lock_(std::move(lock)) {}
+    : options_(std::move(options)),
+      identity_(identity),
+      lock_(std::move(lock)),
+      changes_({std::filesystem::path(options_.measurement).replace_filename("guest-files"),
+                options_.socket + kGuestsChangedSuffix},
+               completions_) {}
 
 int Keeper::run() {
   if (auto ok = daemon_.server().listen(options_.socket); !ok) {
@@ -91,6 +97,7 @@ void Keeper::tick(Instant now) {
   daemon_.idle().tick(daemon_.server().session(), running_ ? running_->timeout : Duration{}, now);
   if (stop_.leaves_by() && now >= *stop_.leaves_by()) stop_.end(0);
   daemon_.tell_news(now);
+  changes_.tick(daemon_.is_at_work() && !hold_.held(), now);
   if (!running_) return joins_.tick(now);
   running_->store.tick(now);
   if (running_->contested_until && now >= *running_->contested_until)
@@ -191,6 +198,7 @@ void Keeper::take(JoinResult result) {
     return fatal(options_.volume_path + ": its T_F is another one than that of the lease that this "
                  "host holds; it was formatted or replaced under a living cluster");
   daemon_.recall(joined, identity_);
+  changes_.inherit(changes_found(joined));
   options_.volume_path = joined.path;
   options_.held_for.reset();
   const auto used = rollback_.on_join(g, joined.path, joined.slot, joins_.used(), raw_now());
@@ -264,6 +272,7 @@ void Keeper::beat(Instant now) {
   if (r.level >= kThirdLevel && !over()) slot.majority = daemon_.majority();
   slot.follows_own_boot = r.follows_own_boot;
   slot.resets = r.resets;
+  slot.changed = changes_.changed();
   slot.host_name = options_.host_name;
   const auto submitted = raw_now();
   slot.raw_ns = static_cast<std::uint64_t>(submitted.since_boot.count());

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 
+#include "agents/keeper/change_watch.hpp"
 #include "agents/keeper/daemon_service.hpp"
 #include "agents/keeper/hold_watch.hpp"
 #include "agents/keeper/join_attempts.hpp"
@@ -101,6 +102,7 @@ class Keeper {
   OwnCells cells_{options_, completions_, reads_, rollback_};
   DaemonService daemon_{options_, identity_.boot_id,
                         {lease_, cells_, reads_, completions_, rollback_}, daemon_actions()};
+  ChangeWatch changes_;
   SurveyServer surveys_;
   HoldWatch hold_{options_, identity_.boot_id, {lease_, daemon_, surveys_, reads_, completions_},
                   [this] { beat_now(); }};

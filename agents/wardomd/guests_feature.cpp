@@ -137,6 +137,8 @@ void GuestsFeature::every_second() {
     context_.inbox.put(core::Input{core::HostMisses{std::move(missing)}});
   }
   restore_marks(*context_.hypervisor, member, context_.self.id);
+  if (std::error_code absent; member.has_recorded_all())
+    std::filesystem::remove(context_.options.keeper_socket + kGuestsChangedSuffix, absent);
   if (member.ready() && protected_list_.needs_rewrite(member.reads_all()))
     write_protected(member.protected_guests());
   definitions_->every_second(member, read_clocks().at);

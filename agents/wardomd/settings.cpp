@@ -14,6 +14,7 @@ namespace {
 core::GuardSettings guard_of(const Config& config, DomainId own) {
   core::GuardSettings guard;
   guard.own = own;
+  guard.outdated_record_waits = config.guests.outdated_record_waits;
   for (const auto& domain : config.domains) {
     if (domain.id == own) {
       guard.guardian = domain.guardian;

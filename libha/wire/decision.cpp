@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/wire/balance_records.hpp"
@@ -29,6 +30,8 @@ void write(Writer& out, const Verdict& v, Level level) {
   out.i64(v.judged.ms);
   out.text8(std::string_view(v.detail).substr(0, kMaxVerdictDetailBytes));
   if (level >= kThirdLevel) out.flag(v.unrecorded);
+  if (level >= kFourthLevel)
+    for (const auto word : v.changed.words) out.u64(word);
 }
 
 Verdict read_verdict(Reader& in, Level level) {
@@ -42,6 +45,8 @@ Verdict read_verdict(Reader& in, Level level) {
   v.judged = WallTime{in.i64()};
   v.detail = in.text8(kMaxVerdictDetailBytes);
   if (level >= kThirdLevel) v.unrecorded = in.flag();
+  if (level >= kFourthLevel)
+    for (auto& word : v.changed.words) word = in.u64();
   // A verdict without host or proof is no verdict: refuse the block rather than half-believe it.
   if (v.host == kNoHost || v.proof == Proof::none) in.fail();
   return v;
@@ -334,6 +339,25 @@ void read_planned_work(Reader& in, Decision& decision) {
   for (auto& one : decision.maintenances) one = {HostId{in.u16()}, read_maintenance(in)};
 }
 
+void write(Writer& out, const std::vector<Retirement>& list) {
+  out.u16(static_cast<std::uint16_t>(list.size()));
+  for (const auto& one : list) {
+    out.u16(one.host.value);
+    out.u64(one.version.value);
+    out.u64(one.void_below.value);
+    out.u64(one.void_boot);
+  }
+}
+
+std::vector<Retirement> read_retirements(Reader& in) {
+  std::vector<Retirement> list(in.count16(kMaxRetirements, 2 + 8 + 8 + 8));
+  for (auto& one : list) {
+    one = {HostId{in.u16()}, LockVersion{in.u64()}, LockVersion{in.u64()}, in.u64()};
+    if (one.host == kNoHost || one.void_below > one.version) in.fail();
+  }
+  return list;
+}
+
 std::string too_many(const char* what, std::size_t count, std::size_t limit) {
   return "decision: " + std::to_string(count) + " " + what + "; the limit is " +
          std::to_string(limit);
@@ -383,6 +407,8 @@ Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
   if (decision.fences.size() > (decision.level >= kThirdLevel ? kMaxVerdicts : 0) ||
       !std::ranges::all_of(decision.fences, [](const auto& one) { return fits(one.stores); }))
     return failure("decision: storage fences exceed their limits, or need format level 3");
+  if (decision.retirements.size() > kMaxRetirements)
+    return failure(too_many("retired hosts", decision.retirements.size(), kMaxRetirements));
   Writer out;
   out.u64(decision.version.value);
   out.u16(decision.domain.value);
@@ -406,6 +432,7 @@ Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
   if (decision.level >= kThirdLevel) write_planned_work(out, decision);
   if (decision.level >= kThirdLevel) out.u16(static_cast<std::uint16_t>(decision.fences.size()));
   for (const auto& fence : decision.fences) write(out, fence);
+  if (decision.level >= kFourthLevel) write(out, decision.retirements);
   if (decision.level >= kSecondLevel) {
     Writer ruling;
     write_health_ruling(ruling, decision.health);
@@ -454,6 +481,7 @@ Result<Decision> decode_decision(View payload, Level level) {
   if (level >= kThirdLevel) read_planned_work(in, decision);
   if (level >= kThirdLevel) decision.fences.resize(in.count16(kMaxVerdicts, kFenceLeast));
   for (auto& fence : decision.fences) fence = read_fence(in);
+  if (level >= kFourthLevel) decision.retirements = read_retirements(in);
   if (level >= kSecondLevel) decision.balance = read_recorded_moves(in);
   if (level >= kSecondLevel) decision.health = read_health_ruling(in);
   if (!in.complete()) return failure("decision: malformed");

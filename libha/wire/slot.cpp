@@ -46,6 +46,8 @@ Bytes encode_slot(const Slot& s, Level level) {
     out.flag(s.follows_own_boot);
   }
   if (level >= kFourthLevel) out.flag(s.resets);
+  if (level >= kFourthLevel)
+    for (const auto word : s.changed.words) out.u64(word);
   return Bytes(room.begin(), room.begin() + out.size());
 }
 
@@ -87,6 +89,8 @@ Result<Slot> decode_slot(View payload, Level level) {
     s.follows_own_boot = in.flag();
   }
   if (level >= kFourthLevel) s.resets = in.flag();
+  if (level >= kFourthLevel)
+    for (auto& word : s.changed.words) word = in.u64();
   if (!in.complete()) return failure("slot: malformed");
   if (s.majority.timeout_ms > whole_ms(kMajorityTimeoutMax))
     return failure("slot: its majority timeout is too long");

@@ -137,5 +137,21 @@ class NoRingYet(BareCase):
         self.assertEqual(self.cluster.ctl("n2", *words[1:])["steps"], [])
 
 
+@slow
+class Retirement(AdminCase):
+    up_words = ("--ssh", "--hosts", "4", "--guests", "4", "--outage", "ride-out")
+
+    def reset(self) -> None:
+        """No test follows."""
+
+    def test_a_host_with_a_last_record_does_not_limit_outages(self) -> None:
+        self.ctl("n4", "guest", "stop", "g4", "--force")
+        self.ctl("n4", "guest", "unprotect", "g4")
+        self.ctl("n1", "host", "remove", "n4", "--yes")
+        eventually("an outage has no limit", lambda: (self.cluster.status("n2") or {}).get(
+            "volume_outage") == {"limit_ms": None}, explain=self.cluster.picture)
+        self.assert_untouched(["g1", "g2", "g3"])
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -157,18 +157,42 @@ class RestoredFromABackup(AdminCase):
         """No test follows."""
 
     def test_guest_stop_keeps_the_record(self) -> None:
+        file = "/etc/libvirt/qemu/g2.xml"
+        self.cluster.must("n2", "virsh", "desc", "g2", "--config", "of-a-backup")
+        self.quiet_watch(3.0)
+        backup = self.cluster.must("n2", "cat", file)
+        self.cluster.must("n2", "virsh", "desc", "g2", "--config", "of-today")
+        self.quiet_watch(3.0)
         self.ctl("n1", "disarm")
         self.ctl("n1", *SHUTDOWN, "--guests-only")
-        self.cluster.must("n2", "sed", "-i", "s|</uuid>|&<description>of-a-backup</description>|",
-                          "/etc/libvirt/qemu/g2.xml")
+        self.cluster.must("n2", "tee", file, stdin=backup)
         self.cluster.lab("cut", "n2")
         self.cluster.heal()
-        self.assertIn("of-a-backup", self.cluster.must("n2", "virsh", "desc", "g2"))
         self.ctl("n2", "guest", "stop", "g2")
         self.ctl("n1", "arm")
         self.ctl("n1", "guest", "start", "g2")
         [host] = self.where()["g2"]
-        self.assertNotIn("of-a-backup", self.cluster.must(host, "virsh", "desc", "g2"))
+        self.assertIn("of-today", self.cluster.must(host, "virsh", "desc", "g2"))
+        self.cluster.must("n2", "grep", "-rq", "of-a-backup", "/var/lib/wardom/definitions")
+
+
+@slow
+class NoOtherHost(AdminCase):
+    def reset(self) -> None:
+        """No test follows."""
+
+    def test_guests_return_to_a_host_in_maintenance_and_against_a_rule(self) -> None:
+        self.ctl("n1", "guest", "set", "g1", "--avoid", "n2,n3")
+        self.start("n1", "host", "maintenance", "on", "n1")
+        self.await_state("n1", "maintenance", "n2")
+        self.ctl("n1", "guest", "set", "g2", "--avoid", "n2,n3")
+        self.ctl("n2", *SHUTDOWN)
+        eventually("all hosts are off",
+                   lambda: not any(map(self.cluster.is_powered, self.cluster.host_names)))
+        for host in self.cluster.host_names:
+            self.cluster.lab("power", host, "on")
+        where = self.await_started_once(self.before, [], 90.0)
+        self.assertEqual((where["g1"], where["g2"]), ("n1", "n2"))
 
 
 @slow

@@ -218,13 +218,22 @@ TEST_CASE("a_host_that_has_never_started_is_told_to_prevent_ride_out") {
   CHECK(rides_out(site) == remedied);
 }
 
+TEST_CASE("ride_out_does_not_wait_for_a_retired_host_with_a_last_record") {
+  Outage site(2, 3);
+  site.d.unprotect(*site.d.hosts[2], site.d.guests[2]);
+  site.run_for(ms(3000));
+  site.one_dies(2);
+  roll_out(site, 2, false);
+  CHECK_FALSE(site.tells(0, kStillAsked));
+  CHECK(rides_out(site));
+}
+
 TEST_CASE("a_removed_host_that_ride_out_would_wait_for_is_told_beforehand") {
   const bool named_again = GENERATE(false, true);
   Outage site(2, 3);
   site.d.unprotect(*site.d.hosts[2], site.d.guests[2]);  // only its table says so
   site.run_for(ms(3000));
-  site.one_dies(2);
-  roll_out(site, 2, false);
+  roll_out(site, 2, false);  // it still runs, so it cannot retire
   CHECK(site.tells(0, std::string("host 3 ") + kStillAsked));
   if (named_again) roll_out(site, 2, true);
   CHECK(site.tells(0, kStillAsked) == !named_again);

@@ -163,7 +163,8 @@ TEST_CASE("a_guest_that_obeys_a_cancelled_stop_starts_again_after_a_restart") {
   site.strike_now(FaultKind::daemon_restart, 1, ms(500));
   site.run_for(obeys_after);
   site.d.stop_qemu(site.host(1), site.d.guests[1].id, port::StopCause::guest_shutdown);
-  CHECK(site.within(ms(20000), [&] { return site.all_run(); }));
+  // A new daemon waits out L_late, and the decider 10 s more for an operator's start.
+  CHECK(site.within(ms(25000), [&] { return site.all_run(); }));
 }
 
 }  // namespace wardom::sim::restart_cases

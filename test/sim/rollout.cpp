@@ -191,6 +191,45 @@ TEST_CASE("host_that_left_is_dropped_and_one_with_guests_is_not") {
   });
 }
 
+TEST_CASE("the_tombstone_of_a_retired_host_still_ends_a_protection") {
+  Rollout r(1, {}, 5);
+  r.strike_now(FaultKind::power_cut, 3, ms(0));  // it keeps an older record
+  REQUIRE(r.within(ms(20000), [&] { return r.runner(3) != nullptr; }));
+  r.run_for(ms(3000));
+  const std::size_t gone = r.runner(3)->id.value - 1U;
+  for (auto& guest : r.d.guests)
+    if (r.d.runner(guest.id) == &r.host(gone)) r.d.unprotect(r.host(gone), guest);
+  r.run_for(ms(3000));
+  r.d.leave(r.host(gone));
+  r.run_for(ms(3000));
+  const auto started = r.d.qemus_started;
+  for (int restarts = 0; restarts < 2; ++restarts) {
+    for (const std::size_t i : {0U, 1U, 2U, 4U})
+      if (i != gone) r.roll_out(i, all_but(gone));
+    r.run_for(ms(20000));
+    CHECK_FALSE(r.in_directory(gone == 0 ? 1 : 0, gone));
+  }
+  CHECK(r.d.qemus_started == started);
+}
+
+TEST_CASE("the_records_of_a_retired_host_do_not_return_with_its_id") {
+  Rollout r(1, {}, 5);
+  r.strike_now(FaultKind::power_cut, 3, ms(0));
+  REQUIRE(r.within(ms(20000), [&] { return r.runner(3) != nullptr; }));
+  const auto knows_old_claim = [&] {
+    return !r.host(0).loop->member().ended_holders(r.d.guests[3].id).empty();
+  };
+  REQUIRE(knows_old_claim());
+  for (const auto& file : {all_but(3), HostsFile{}}) {
+    for (const std::size_t i : {0U, 1U, 2U, 4U}) r.roll_out(i, file);
+    r.run_for(ms(20000));
+  }
+  CHECK_FALSE(knows_old_claim());
+  r.d.power_on(r.host(3), ms(500));
+  CHECK(r.within(ms(60000), [&] { return r.in_directory(0, 3); }));
+  CHECK(r.host(3).loop->member().own_table().guests.empty());
+}
+
 // A host that was in the file and never there keeps nobody else out.
 TEST_CASE("two_hosts_are_added_and_one_of_them_is_missing") {
   HostsFile before;

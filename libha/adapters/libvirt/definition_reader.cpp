@@ -11,6 +11,7 @@
 #include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
 #include "libha/adapters/libvirt/xml_facts.hpp"
 #include "libha/base/proc/replace_file.hpp"
+#include "libha/core/model/revision.hpp"
 
 namespace wardom::libvirt {
 namespace {
@@ -65,6 +66,7 @@ Definition DefinitionReader::read(virConnectPtr conn, const GuestId& guest) {
     if (out.known) {
       findings_.erase(guest);
       unmarked_.erase(guest);
+      revised_.erase(guest);
     }
     return out;
   }
@@ -116,11 +118,16 @@ std::optional<std::string> DefinitionReader::read_xml(virDomainPtr domain, Purpo
         {"libvirt's autostart is on: should the guest be recovered elsewhere and then unprotected, "
          "this host would start a second copy when it boots",
          "`virsh autostart --disable`; Wardom starts a protected guest after a boot", true});
+  const auto revision = core::revision_of(followed.xml);
   const std::lock_guard lock(mutex_);
   findings_.erase(guest);
   if (!followed.findings.empty()) findings_[guest] = std::move(followed.findings);
   unmarked_.erase(guest);
   if (mark != Mark::own || running_mark != Mark::own) unmarked_.insert(guest);
+  if (purpose == Purpose::record) {
+    revised_.erase(guest);
+    if (mark == Mark::own && revision.marked != revision.own) revised_[guest] = revision.own;
+  }
   return std::move(followed.xml);
 }
 
@@ -131,6 +138,7 @@ void DefinitionReader::forget(const GuestId& guest) {
   runs_.erase(guest);
   findings_.erase(guest);
   unmarked_.erase(guest);
+  revised_.erase(guest);
 }
 
 std::map<GuestId, std::vector<Finding>> DefinitionReader::findings() const {
@@ -141,6 +149,16 @@ std::map<GuestId, std::vector<Finding>> DefinitionReader::findings() const {
 std::set<GuestId> DefinitionReader::take_unmarked() {
   const std::lock_guard lock(mutex_);
   return std::exchange(unmarked_, {});
+}
+
+DefinitionReader::Revisions DefinitionReader::take_revised(
+    const std::function<bool(GuestId, const std::string&)>& is_recorded) {
+  const std::lock_guard lock(mutex_);
+  Revisions taken;
+  std::erase_if(revised_, [&](const auto& one) {
+    return is_recorded(one.first, one.second) && taken.insert(one).second;
+  });
+  return taken;
 }
 
 std::string DefinitionReader::file_of(const GuestId& guest) const {

@@ -2,6 +2,7 @@
 // last ran. Any thread.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -42,6 +43,10 @@ class DefinitionReader {
   // The guests read since the last call that lack a mark with their UUID, in the definition or in
   // the running guest.
   std::set<GuestId> take_unmarked();
+  // The guests whose marks name another revision than their definitions have, each with the
+  // latter. Those for which `is_recorded` is false stay for a later call.
+  using Revisions = std::map<GuestId, std::string>;
+  Revisions take_revised(const std::function<bool(GuestId, const std::string&)>& is_recorded);
 
  private:
   std::optional<std::string> read_xml(virDomainPtr domain, Purpose purpose, bool& autostart);
@@ -54,6 +59,7 @@ class DefinitionReader {
   std::map<GuestId, LastRun> runs_;
   std::map<GuestId, std::vector<Finding>> findings_;
   std::set<GuestId> unmarked_;
+  Revisions revised_;
 };
 
 }  // namespace wardom::libvirt

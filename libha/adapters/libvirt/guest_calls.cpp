@@ -223,7 +223,21 @@ bool has_own_mark(virDomainPtr guest, GuestId id) {
       });
 }
 
+// Of its definition, or of the running guest if that has none. Empty: it has no mark of its own.
+std::string own_mark(virDomainPtr guest, GuestId id) {
+  const CText mark(virDomainGetMetadata(
+      guest, VIR_DOMAIN_METADATA_ELEMENT, guestxml::kMarkUri.data(),
+      virDomainIsPersistent(guest) == 1 ? VIR_DOMAIN_AFFECT_CONFIG : VIR_DOMAIN_AFFECT_CURRENT));
+  return mark && mark_of_element(mark.get(), id) == Mark::own ? mark.get() : "";
+}
+
 }  // namespace
+
+void mark_revision(virConnectPtr conn, GuestId guest, const std::string& revision) {
+  const Found found = find(conn, guest);
+  const auto mark = found.guest ? own_mark(found.guest.get(), guest) : "";
+  if (!mark.empty()) set_mark(found.guest.get(), with_revision(mark, revision).c_str());
+}
 
 ActDone mark_guest(virConnectPtr conn, GuestId guest, Generation generation) {
   const Found found = find(conn, guest);
@@ -236,9 +250,11 @@ ActDone mark_guest(virConnectPtr conn, GuestId guest, Generation generation) {
   const Condition condition = condition_of(found.guest.get());
   const bool booted =
       condition.now.state == RunState::running && condition.reason == VIR_DOMAIN_RUNNING_BOOTED;
-  if (!(booted && has_own_mark(found.guest.get(), guest)) &&
-      set_mark(found.guest.get(), element.c_str()) != 0)
-    return failed(conn, guest, "mark: " + last_fault().text);
+  if (!(booted && has_own_mark(found.guest.get(), guest))) {
+    element = with_revision(element, revision_in(own_mark(found.guest.get(), guest)));
+    if (set_mark(found.guest.get(), element.c_str()) != 0)
+      return failed(conn, guest, "mark: " + last_fault().text);
+  }
   virDomainSetAutostart(found.guest.get(), 0);  // as in define_quietly; a transient guest has none
   return done(guest, condition);
 }

@@ -38,6 +38,8 @@ port::ActDone undefine_guest(virConnectPtr conn, GuestId guest, const Archive& a
 port::ActDone describe_guest(virConnectPtr conn, const std::string& name_or_uuid,
                              DefinitionReader& reader);
 port::ActDone mark_guest(virConnectPtr conn, GuestId guest, Generation generation);
+// Changes nothing if the guest has no mark of its own.
+void mark_revision(virConnectPtr conn, GuestId guest, const std::string& revision);
 port::ActDone unmark_guest(virConnectPtr conn, GuestId guest);
 bool agent_answers(virConnectPtr conn, GuestId guest);
 // Reads and writes that its disks have completed; nullopt: libvirt does not tell.

@@ -104,6 +104,7 @@ class LibvirtHypervisor::Impl : public std::enable_shared_from_this<Impl> {
   std::map<GuestId, std::vector<Finding>> findings();
   void note_mark(const GuestId& guest, bool marked);
   void restore_mark(const GuestId& guest, Generation generation);
+  void mark_revision(const GuestId& guest, const std::string& revision);
 
  private:
   // libvirtd rewrites a status file for many reasons that change nothing that is reported.
@@ -721,6 +722,19 @@ void LibvirtHypervisor::Impl::restore_mark(const GuestId& guest, Generation gene
   });
 }
 
+// If it fails, the next reading of the definition finds the old revision again.
+void LibvirtHypervisor::Impl::mark_revision(const GuestId& guest, const std::string& revision) {
+  in_lane(to_hex(guest), [this, guest, revision](virConnectPtr conn) {
+    if (conn == nullptr || migrations_->busy(guest)) return;
+    std::unique_lock lock(mutex_);
+    may_hang_.insert(guest);
+    lock.unlock();
+    libvirt::mark_revision(conn, guest, revision);
+    lock.lock();
+    may_hang_.erase(guest);
+  });
+}
+
 // ---------------------------------------------------------------- the port
 
 LibvirtHypervisor::LibvirtHypervisor(HypervisorOptions options, port::HypervisorEvents events)
@@ -837,6 +851,11 @@ std::map<GuestId, IoErrors::Seen> LibvirtHypervisor::io_errors() const {
 std::set<GuestId> LibvirtHypervisor::take_unmarked() { return impl_->reader().take_unmarked(); }
 void LibvirtHypervisor::restore_mark(GuestId guest, Generation generation) {
   impl_->restore_mark(guest, generation);
+}
+void LibvirtHypervisor::mark_revisions(
+    const std::function<bool(GuestId, const std::string&)>& is_recorded) {
+  for (const auto& [guest, revision] : impl_->reader().take_revised(is_recorded))
+    impl_->mark_revision(guest, revision);
 }
 
 }  // namespace wardom::libvirt

@@ -110,6 +110,8 @@ class LibvirtHypervisor final : public port::Hypervisor {
   std::set<GuestId> take_unmarked();
   // As mark(), without an answer; not if the last order about its mark was unmark().
   void restore_mark(GuestId guest, Generation generation);
+  // Writes into the marks of changed definitions the revisions of which `is_recorded` is true.
+  void mark_revisions(const std::function<bool(GuestId, const std::string&)>& is_recorded);
 
  private:
   class Impl;

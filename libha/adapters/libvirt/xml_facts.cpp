@@ -75,4 +75,18 @@ Mark mark_of_element(const char* element, const GuestId& guest) {
   return document.load_string(element) ? mark_in(document.document_element(), guest) : Mark::none;
 }
 
+std::string revision_in(const std::string& element) {
+  pugi::xml_document document;
+  document.load_string(element.c_str());
+  return attribute_of(document.document_element(), "revision");
+}
+
+std::string with_revision(const std::string& element, const std::string& revision) {
+  pugi::xml_document document;
+  if (revision.empty() || !document.load_string(element.c_str())) return element;
+  document.document_element().remove_attribute("revision");
+  document.document_element().append_attribute("revision") = revision.c_str();
+  return print_xml(document);
+}
+
 }  // namespace wardom::libvirt

@@ -35,5 +35,8 @@ enum class Mark {
 Mark mark_of(const std::string& xml, const GuestId& guest);
 // Of the mark alone, as virDomainGetMetadata gives it.
 Mark mark_of_element(const char* element, const GuestId& guest);
+// Likewise. Empty: it names none (core/model/revision.hpp).
+std::string revision_in(const std::string& element);
+std::string with_revision(const std::string& element, const std::string& revision);
 
 }  // namespace wardom::libvirt

@@ -21,4 +21,8 @@ inline constexpr const char* kSharedPathLine = "shared ";
 // An empty file beside wardomd's socket: that list was written in this boot.
 inline constexpr const char* kListedInBoot = "protected-listed";
 
+// Behind the path of the keeper's socket: an empty file that says that guests have changed
+// unrecorded. wardomd removes it once it has recorded all definitions.
+inline constexpr const char* kGuestsChangedSuffix = "-guests-changed";
+
 }  // namespace wardom

@@ -92,6 +92,12 @@ bool ColdStart::is_awaited(HostId host, Instant now) const {
          member.power.last == Power::on;
 }
 
+bool ColdStart::awaits_hosts(Instant now) const {
+  return (stage_ == Stage::possible || (stage_ == Stage::begun && now < deadline_)) &&
+         std::ranges::any_of(evidence_.members(),
+                             [&](HostId host) { return is_awaited(host, now); });
+}
+
 const ColdStart::Queued* ColdStart::find(const GuestEntry& entry) const {
   const auto found = queue_.find(entry.guest);
   return found != queue_.end() && found->second.generation == entry.generation ? &found->second

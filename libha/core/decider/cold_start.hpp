@@ -29,6 +29,9 @@ class ColdStart {
   // Why a guest with this newest entry does not start on `target` yet.
   std::optional<StartHold> hold(const GuestEntry& entry, HostId target, Instant now);
 
+  // Some host may still come up after the outage.
+  bool awaits_hosts(Instant now) const;
+
  private:
   enum class Stage : std::uint8_t { possible, begun, over };
   struct Queued {

@@ -104,6 +104,8 @@ void Decider::tick(const LockView& lock, bool volume_ok, bool hypervisor_ok, Tur
     watch_other_domains(turn);
     if (!cell_.wanted().looks_back) reconcile(turn);
     commands_.drop_adopted_maintenances();
+    if (retirer_.has_work() && !cell_.wanted().looks_back && knows_all(lock.version))
+      retirer_.tick(turn);
     // After all the above, which it must not hold back.
     health_.tick(cell_.revision() != revision, investigator_.urgent(turn.now.at), turn);
     balance_.tick(cell_.revision() != revision, turn);
@@ -252,6 +254,7 @@ Decision Decider::inherited_decision(LockVersion version, const Lead& last) cons
   }
   for (const auto& [host, verdict] : board_.verdicts()) mine.verdicts.push_back(verdict);
   for (const auto& [host, fence] : board_.fences()) mine.fences.push_back(fence);
+  for (const auto& [host, one] : board_.retirements()) mine.retirements.push_back(one);
   for (const auto& verdict : cell_.wanted().verdicts)  // issued, but perhaps not yet readable
     if (board_.verdict_on(verdict.host, verdict.incarnation) == nullptr) {
       std::erase_if(mine.verdicts, [&](const Verdict& v) { return v.host == verdict.host; });

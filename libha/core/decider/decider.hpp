@@ -19,6 +19,7 @@
 #include "libha/core/decider/format_upgrade.hpp"
 #include "libha/core/decider/health_ruler.hpp"
 #include "libha/core/decider/investigator.hpp"
+#include "libha/core/decider/retirer.hpp"
 #include "libha/core/decider/scheduler.hpp"
 #include "libha/core/site/guard.hpp"
 
@@ -127,6 +128,7 @@ class Decider {
   StorageFencer storage_;
   Investigator investigator_;
   Assignments assignments_;
+  Retirer retirer_{evidence_, board_, cell_, assignments_};
   StartDelays delays_;
   AssignRequests requests_;
   Scheduler scheduler_;

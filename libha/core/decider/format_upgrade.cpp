@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "libha/core/detect/outage.hpp"
 #include "libha/core/model/host_note.hpp"
 
 namespace wardom::core {
@@ -27,6 +28,7 @@ void FormatUpgrade::raise(bool knows_all, Turn& turn) {
   const bool most_started = 2 * std::ranges::count_if(hosts, never_started) < std::ssize(hosts);
   for (HostId host : hosts) {
     if (most_started && never_started(host)) continue;
+    if (former_member_is_gone(evidence_, board_, host)) continue;  // it retires at level 4
     const bool known = evidence_.has(host) && evidence_.of(host).disk.slot;
     const auto levels = known ? evidence_.of(host).disk.speaks : Levels{};
     highest = std::min(highest, levels.newest);

@@ -8,6 +8,7 @@
 #include "libha/core/decider/outlet_choice.hpp"
 #include "libha/core/detect/fenceable.hpp"
 #include "libha/core/detect/hang.hpp"
+#include "libha/core/detect/outdated_record.hpp"
 #include "libha/core/detect/verdict_text.hpp"
 #include "libha/core/detect/write_delay.hpp"
 #include "libha/core/model/guest_life.hpp"
@@ -321,6 +322,7 @@ Investigator::Death Investigator::pronounce(HostId host, const Incarnation& inca
   verdict.judged = turn.now.wall;
   verdict.detail = proof.detail;
   verdict.unrecorded = died_unrecorded(evidence_, host, incarnation);
+  verdict.changed = changed_unrecorded(evidence_, board_, host, incarnation);
   auto& decision = cell_.change();
   // The newest verdict on a host covers its earlier boots (board.hpp).
   std::erase_if(decision.verdicts, [&](const Verdict& v) { return v.host == host; });

@@ -6,6 +6,7 @@
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/decider/retry_order.hpp"
+#include "libha/core/detect/outdated_record.hpp"
 #include "libha/core/detect/proofs.hpp"
 #include "libha/core/model/guest_life.hpp"
 
@@ -115,6 +116,10 @@ bool Scheduler::round_due(bool armed, bool has_bid, Instant now) {
   if (delays_.take_expired(now)) round_requested_ = true;
   if (doubted_ != kNoHost && user_of_other_copy(evidence_, now) != doubted_)
     round_requested_ = true;
+  const auto is_settled = [&](GuestId guest) {
+    return newest_claim(guest) == nullptr || !awaits_person(board_.guests().at(guest));
+  };
+  if (std::erase_if(outdated_, is_settled) > 0) round_requested_ = true;
   if (waves_.due(now) || has_bid) round_requested_ = true;
   // A claim can end without an open assignment: one that came after the withdrawal is refused.
   if (seen_revision_ != board_.revision()) {
@@ -169,6 +174,7 @@ std::vector<Seeker> Scheduler::placement_requests(const std::vector<Candidate>& 
   std::vector<Seeker> requests;
   std::set<GuestId> without_owner;
   unfinished_.clear();
+  outdated_.clear();
   delays_.begin_round(turn.now.at);
   const HostId doubted = user_of_other_copy(evidence_, turn.now.at);
   doubted_ = kNoHost;
@@ -191,7 +197,10 @@ std::vector<Seeker> Scheduler::placement_requests(const std::vector<Candidate>& 
         }
       continue;
     }
-    if (awaits_person(facts)) continue;
+    if (awaits_person(facts)) {
+      outdated_.insert(guest);
+      continue;
+    }
     const Claim* newest = facts.newest();
     without_owner.insert(guest);
     const bool late = delays_.writes_may_land(facts, turn.now.at) ||
@@ -214,6 +223,7 @@ std::vector<Seeker> Scheduler::placement_requests(const std::vector<Candidate>& 
   }
   std::erase_if(attempts_,
                 [&](const auto& attempt) { return !without_owner.contains(attempt.first); });
+  std::erase_if(returned_, [&](GuestId guest) { return !without_owner.contains(guest); });
   std::vector<GuestId> no_longer_waiting;
   for (const auto& [guest, waiting] : waves_.waiting())
     if (!without_owner.contains(guest)) no_longer_waiting.push_back(guest);
@@ -221,8 +231,9 @@ std::vector<Seeker> Scheduler::placement_requests(const std::vector<Candidate>& 
   return requests;
 }
 
-// Of a guest that needs a host: its record may be outdated, and the policy lets it wait.
+// Of a guest that needs a host: its record is outdated, or may be and the policy lets it wait.
 bool Scheduler::awaits_person(const GuestFacts& facts) const {
+  if (is_outdated(evidence_, board_, *facts.record())) return true;
   const auto& newest = *facts.newest();
   const auto* verdict = board_.verdict_on(newest.host, newest.entry->holder);
   return capacity_.settings().outdated_record_waits && is_active(newest.entry->phase) &&
@@ -270,9 +281,29 @@ bool Scheduler::returns_to_its_host(const Claim& newest, const Seeker& request, 
          std::ranges::count(capacity_.fit_hosts(now, true), newest.host, &Candidate::host) != 0;
 }
 
+// The same after a boot, for a guest that the shutdown of the domain has stopped. It needs room
+// there, and the other hosts have had their chance. `apart` holds: its neighbours are others now.
+bool Scheduler::returns_after_boot(const Claim& newest, Seeker request, Instant now) const {
+  const auto& entry = *newest.entry;
+  const bool parked = (entry.phase == GuestPhase::yielded && entry.anew == Anew::anywhere) ||
+                      (entry.phase == GuestPhase::refused && returned_.contains(entry.guest));
+  const auto attempt = attempts_.find(entry.guest);
+  if (!parked || attempt == attempts_.end() || attempt->second.rounds == 0 ||
+      cold_start_.awaits_hosts(now) || board_.wishes_of(entry).rules != entry.rules)
+    return false;
+  request.tried.clear();
+  const auto hosts = capacity_.candidates(now, true);
+  request.rules.labels.clear();
+  request.rules.avoid.clear();
+  for (const auto& one : hosts)
+    if (one.host != newest.host) request.rules.avoid.push_back(one.host);
+  return place({std::move(request)}, hosts, capacity_.settings().policy).front().target != kNoHost;
+}
+
 void Scheduler::assign(const std::vector<Seeker>& requests, const std::vector<Candidate>& fit,
                        Turn& turn) {
   const auto& guests = board_.guests();
+  std::vector<Place> unplaced;
   for (auto chosen : place(requests, fit, capacity_.settings().policy)) {
     const auto& facts = guests.at(chosen.guest);
     const auto& old = *facts.newest();
@@ -282,36 +313,56 @@ void Scheduler::assign(const std::vector<Seeker>& requests, const std::vector<Ca
       chosen.target = old.host;
       chosen.why = "no other host can take it, and it had room there until it failed";
     }
-    RecoveryId recovery = recovery_of(old);
     if (chosen.target == kNoHost) {
-      back_off(chosen.guest, old.entry->name, chosen.why, recovery, turn);
+      unplaced.push_back(std::move(chosen));
       continue;
     }
     if (assignments_.full()) break;  // the rest next round
-    if (held_back(*old.entry, chosen.target, recovery, turn)) continue;
-    const bool lost_on_arrival = recovery.is_zero() && is_handed_over(*old.entry);
-    if (lost_on_arrival) recovery = RecoveryId{turn.random.bits()};
-    auto assignment = assignments_.draft(chosen.guest, &facts, cause_of(board_, old));
-    assignments_.set_target(assignment, chosen.target);
-    const auto& record = *facts.record();
-    assignment.from = record.host;
-    assignment.from_incarnation = record.entry->holder;
-    assignment.recovery = recovery;
-    assignment.priority = board_.wishes_of(*old.entry).priority;
-    waves_.begins(*old.entry, turn.now.at);
-    if (!recovery.is_zero()) open_recoveries_.try_emplace(recovery, old.host);
-    assignments_.add(assignment);
-    // The former host may have been unable to report this.
-    if (lost_on_arrival ||
-        (assignment.cause == Cause::yielded && facts.top == old.entry->generation))
-      turn.note(
-          {Severity::notice, "decider", old.host, chosen.guest, recovery, Step::yielded,
-           old.entry->name + " was yielded by " + host_text(old.host) + ": " + old.entry->reason,
-           old.entry->since});
-    turn.note({Severity::notice, "decider", chosen.target, chosen.guest, recovery, Step::assigned,
-               old.entry->name + " to " + host_text(chosen.target) + ", generation " +
-                   std::to_string(assignment.generation.value) + ": " + chosen.why});
+    assign_one(chosen, turn);
   }
+  // Last, so that the room of each host counts what this round has given it.
+  for (auto& chosen : unplaced) {
+    const auto& old = *guests.at(chosen.guest).newest();
+    const auto& request = *std::ranges::find(requests, chosen.guest, &Seeker::guest);
+    if (assignments_.full() || !returns_after_boot(old, request, turn.now.at)) {
+      back_off(chosen.guest, old.entry->name, chosen.why, recovery_of(old), turn);
+      continue;
+    }
+    chosen.target = old.host;
+    chosen.why = "no other host can take it, and it ran there until it was stopped";
+    returned_.insert(chosen.guest);
+    assign_one(chosen, turn);
+    if (assignments_.is_open(chosen.guest))
+      attempts_.at(chosen.guest).next = turn.now.at + kPlacementLongPause;
+  }
+}
+
+void Scheduler::assign_one(const Place& chosen, Turn& turn) {
+  const auto& facts = board_.guests().at(chosen.guest);
+  const auto& old = *facts.newest();
+  RecoveryId recovery = recovery_of(old);
+  if (held_back(*old.entry, chosen.target, recovery, turn)) return;
+  const bool lost_on_arrival = recovery.is_zero() && is_handed_over(*old.entry);
+  if (lost_on_arrival) recovery = RecoveryId{turn.random.bits()};
+  auto assignment = assignments_.draft(chosen.guest, &facts, cause_of(board_, old));
+  assignments_.set_target(assignment, chosen.target);
+  const auto& record = *facts.record();
+  assignment.from = record.host;
+  assignment.from_incarnation = record.entry->holder;
+  assignment.recovery = recovery;
+  assignment.priority = board_.wishes_of(*old.entry).priority;
+  waves_.begins(*old.entry, turn.now.at);
+  if (!recovery.is_zero()) open_recoveries_.try_emplace(recovery, old.host);
+  assignments_.add(assignment);
+  // The former host may have been unable to report this.
+  if (lost_on_arrival || (assignment.cause == Cause::yielded && facts.top == old.entry->generation))
+    turn.note(
+        {Severity::notice, "decider", old.host, chosen.guest, recovery, Step::yielded,
+         old.entry->name + " was yielded by " + host_text(old.host) + ": " + old.entry->reason,
+         old.entry->since});
+  turn.note({Severity::notice, "decider", chosen.target, chosen.guest, recovery, Step::assigned,
+             old.entry->name + " to " + host_text(chosen.target) + ", generation " +
+                 std::to_string(assignment.generation.value) + ": " + chosen.why});
 }
 
 void Scheduler::back_off(GuestId guest, const std::string& name, const std::string& why,
@@ -491,9 +542,11 @@ std::vector<Problem> Scheduler::problems(bool acting) const {
   }
   for (const auto& [guest, facts] : board_.guests())
     if (acting && liveness_.needs_host(facts) && awaits_person(facts))
-      list.push_back({"guest-record-outdated"_problem,
+      list.push_back({is_outdated(evidence_, board_, *facts.record())
+                          ? "guest-record-outdated/changed"_problem
+                          : "guest-record-outdated"_problem,
                       about_guest(guest_text(guest)),
-                      {{"last_host", facts.newest()->host}}});
+                      {{"last_host", facts.record()->host}}});
   if (acting && doubted_ != kNoHost)
     list.push_back({"guests-wait-for-host"_problem, {}, {{"other", doubted_}}});
   for (const auto& [guest, waiting] : waves_.waiting())

@@ -94,7 +94,9 @@ class Scheduler {
                                           const std::vector<Candidate>& fit, Turn& turn);
   bool awaits_person(const GuestFacts& facts) const;
   bool returns_to_its_host(const Claim& newest, const Seeker& request, Instant now) const;
+  bool returns_after_boot(const Claim& newest, Seeker request, Instant now) const;
   void assign(const std::vector<Seeker>& requests, const std::vector<Candidate>& fit, Turn& turn);
+  void assign_one(const Place& chosen, Turn& turn);
   void back_off(GuestId guest, const std::string& name, const std::string& why,
                 const RecoveryId& recovery, Turn& turn);
   bool held_back(const GuestEntry& entry, HostId target, const RecoveryId& recovery, Turn& turn);
@@ -119,6 +121,8 @@ class Scheduler {
   std::optional<MemberSet> last_fit_;     // as new_host_is_fit() last saw it
   HostId doubted_{};                      // guests wait since it may use another copy of the volume
   std::map<GuestId, Attempt> attempts_;
+  std::set<GuestId> outdated_;  // left out of the last round by awaits_person()
+  std::set<GuestId> returned_;  // assigned by returns_after_boot(), and not running yet
   std::map<RecoveryId, HostId> open_recoveries_;
   std::set<RecoveryId> unfinished_;  // recoveries with a guest that has no place yet
 };

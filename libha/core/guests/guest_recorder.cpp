@@ -22,16 +22,17 @@ bool may_have_switched(const Board& board, const GuestEntry& own) {
   });
 }
 
-// The entry whose definition libvirt has here: of a held guest, or of one that was yielded to start
-// anew, as by the shutdown of the domain, and has been nobody's since.
+// The entry whose definition libvirt has here: of a held guest, or of one that has been nobody's
+// since it was held here. A guest that Pacemaker has stopped is defined by its next start.
 const GuestEntry* find_defined(const Board& board, const OwnTable& table, GuestId guest) {
   const auto* own = table.find(guest);
   if (own == nullptr || table.holds(*own)) return own;
-  const auto* newest = find_newest_claim(board, guest);
-  const bool parked = newest != nullptr && newest->host == table.self() &&
-                      own->phase == GuestPhase::yielded && own->anew != Anew::no &&
-                      !own->xml.empty();
-  return parked ? own : nullptr;
+  const auto* facts = find_guest_facts(board, guest);
+  const auto* record = facts == nullptr ? nullptr : facts->record();
+  if (record == nullptr || table.owns(*own) || own->hand_over || own->xml.empty() ||
+      (own->manager == Manager::pacemaker && own->wanted == Wanted::stopped))
+    return nullptr;
+  return had_by(*own) != Generation{} && had_by(*own) >= had_by(*record->entry) ? own : nullptr;
 }
 
 }  // namespace
@@ -63,13 +64,6 @@ void GuestRecorder::record_state(const GuestSeen& seen, Turn& turn) {
              wanted == Wanted::stopped ? Event::guest_shut_down : Event::none});
 }
 
-GuestRecorder::Reported& GuestRecorder::note_report(const GuestDefinition& definition) {
-  const auto hash = std::hash<std::string>{}(definition.xml);
-  auto& reported = reported_.try_emplace(definition.guest, Reported{hash}).first->second;
-  if (hash != reported.first_hash) reported.edited = true;
-  return reported;
-}
-
 // This daemon's, or one that an earlier daemon or boot announced and never stored.
 const UnrecordedDefinition* GuestRecorder::last_change(const GuestEntry& own) const {
   const auto* told = board_.announced(own.guest);
@@ -80,43 +74,109 @@ const UnrecordedDefinition* GuestRecorder::last_change(const GuestEntry& own) co
 }
 
 void GuestRecorder::record_definition(const GuestDefinition& definition, Turn& turn) {
-  // Only the holder's definition counts: while a claim is open, libvirt may still have a stale one
-  // from an earlier stay of the guest.
-  const auto* own = find_defined(board_, table_, definition.guest);
-  const auto warn = [&](const char* text) {
-    turn.note({Severity::warning, "libvirt", table_.self(), definition.guest, RecoveryId{},
-               Step::none, own->name + text});
-  };
-  auto& reported = note_report(definition);
-  if (own == nullptr) {
-    if (definition.xml.empty()) reported_.erase(definition.guest);
+  const GuestId guest = definition.guest;
+  const auto* entry = table_.find(guest);
+  const bool claims = entry != nullptr && table_.owns(*entry) && !table_.holds(*entry);
+  if (copies_.on_report(definition, claims ? entry : nullptr)) unsettled_.insert(guest);
+  const auto* own = find_defined(board_, table_, guest);
+  if (!definition.xml.empty()) {
+    if (own != nullptr) record_copy(*own, turn);
     return;
   }
-  if (definition.xml.empty())
-    return warn(" has lost its definition here; the recorded one is kept");
+  unsettled_.erase(guest);
+  if (own == nullptr) return copies_.forget(guest);
+  turn.note({Severity::warning, "libvirt", table_.self(), guest, RecoveryId{}, Step::none,
+             own->name + " has lost its definition here; the recorded one is kept"});
+}
+
+// A guest is held only once its copy is not stale, so every change since then is an edit.
+bool GuestRecorder::is_stale(const GuestEntry& own) const {
+  if (table_.is_mine(own) && own.phase != GuestPhase::refused) return false;
+  if (copies_.lineage(own, true) != Lineage::stale) return false;
+  const auto* last = last_change(own);
+  return last == nullptr || last->definition.xml != copies_.at(own.guest).xml;
+}
+
+void GuestRecorder::record_copy(const GuestEntry& own, Turn& turn) {
+  const auto& definition = copies_.at(own.guest);
   std::erase_if(changes_, [&](const auto& one) {
     return find_defined(board_, table_, one.first) == nullptr;
   });
-  const auto* last = last_change(*own);
+  const auto* last = last_change(own);
   const bool is_last = last != nullptr && last->definition.xml == definition.xml;
-  if (own->xml == definition.xml && (last == nullptr || is_last)) return;
-  // Since an earlier boot the host may have been restored from a backup.
-  if (own->holder != table_.me().incarnation && !reported.edited && !is_last) {
-    if (!std::exchange(reported.rejected, true))
-      warn(
-          " has another definition here than when this host last ran wardomd, perhaps from a "
-          "backup; its next start replaces it. To keep it, change it once more with `virsh edit`");
-    return;
-  }
+  if ((own.xml == definition.xml && (last == nullptr || is_last)) || is_stale(own)) return;
+  const bool is_news = copies_.lineage(own, true) != Lineage::same;
+  if (!is_news && !table_.is_mine(own)) return;
   // That boot's clock may have run further.
-  auto defined_at = std::max(turn.now.at, own->defined_at + Duration{1});
+  auto defined_at = std::max(turn.now.at, own.defined_at + Duration{1});
   if (last != nullptr) defined_at = std::max(defined_at, last->defined_at + Duration{1});
-  const auto& change = changes_[own->guest] = {table_.self(), own->holder.number, own->generation,
-                                               defined_at, definition};
+  const auto& change = changes_[own.guest] = {table_.self(), own.holder.number, own.generation,
+                                              defined_at, definition};
   if (!table_.loaded()) return;
   write_definition(change);
-  turn.note({Severity::info, "libvirt", table_.self(), definition.guest, RecoveryId{}, Step::none,
-             own->name + ": changed definition recorded"});
+  if (is_news)
+    turn.note({Severity::info, "libvirt", table_.self(), own.guest, RecoveryId{}, Step::none,
+               own.name + ": changed definition recorded"});
+}
+
+// false: not yet.
+bool GuestRecorder::settle_copy(GuestId guest, Turn& turn) {
+  const auto* own = table_.find(guest);
+  if (own == nullptr || table_.holds(*own)) return true;
+  const auto* newest = find_newest_claim(board_, guest);
+  const bool starts = newest != nullptr && newest->entry->phase == GuestPhase::claimed &&
+                      !holder_is_dead(board_, *newest);
+  if (table_.owns(*own) || suspended() || !board_.unknown_cell().empty()) return false;
+  if (find_defined(board_, table_, guest) == nullptr) {
+    if (starts) return false;
+    adopt_edit(*own, turn);
+  } else if (is_stale(*own)) {
+    replace_stale_copy(*own, turn);
+  } else {
+    record_copy(*own, turn);
+  }
+  return true;
+}
+
+// A saved guest keeps its copy, and stays unclaimed.
+void GuestRecorder::replace_stale_copy(const GuestEntry& own, Turn& turn) {
+  const auto* seen = guests_.find(own.guest);
+  const bool replaces = is_proved_stale(own) && seen != nullptr && seen->running == Running::no &&
+                        seen->stopped != Stopped::saved;
+  if (replaces) order_act(Act::define, own, turn).xml = own.xml;
+  turn.note({Severity::warning, "libvirt", table_.self(), own.guest, RecoveryId{}, Step::none,
+             own.name + " has a definition here that was not made from its record, perhaps from " +
+                 "a backup" +
+                 (replaces ? "; it is replaced, and kept as /var/lib/wardom/definitions/" +
+                                 to_uuid(own.guest) + ".xml"
+                           : "")});
+}
+
+// A person has edited a guest where its start was refused. The refusal becomes the newest record,
+// as if the guest had been held by that claim and yielded, so the next attempt goes by the edit.
+void GuestRecorder::adopt_edit(const GuestEntry& refusal, Turn& turn) {
+  const auto* facts = find_guest_facts(board_, refusal.guest);
+  const auto* record = facts == nullptr ? nullptr : facts->record();
+  if (record == nullptr || refusal.phase != GuestPhase::refused || !table_.is_mine(refusal)) return;
+  const auto& recorded = *record->entry;
+  const auto may_run = [&](const Claim& claim) {
+    return is_active(claim.entry->phase) && !holder_is_dead(board_, claim);
+  };
+  if (recorded.manager != Manager::wardom || recorded.xml.empty() || recorded.xml != refusal.xml ||
+      had_by(recorded) >= refusal.generation || std::ranges::any_of(facts->claims, may_run) ||
+      unfenced_writer(board_, refusal.guest) != kNoHost ||
+      copies_.lineage(recorded, false) != Lineage::edited)
+    return;
+  auto& own = *table_.change(refusal.guest);
+  copy_policy(own, board_.wishes_of(recorded));
+  own.wanted = recorded.wanted;
+  own.manager = recorded.manager;
+  own.waived = recorded.waived;
+  own.needs = recorded.needs;
+  own.local_disks = recorded.local_disks;
+  own.held_before = {};
+  mark_yielded(own, "it was edited after its start had failed", turn.now.wall);
+  record_copy(own, turn);
 }
 
 void GuestRecorder::write_definition(const UnrecordedDefinition& change) {
@@ -142,9 +202,20 @@ std::vector<UnrecordedDefinition> GuestRecorder::unrecorded() const {
   return list;
 }
 
-bool GuestRecorder::has_rejected_definition(GuestId guest) const {
-  const auto found = reported_.find(guest);
-  return found != reported_.end() && found->second.rejected && !found->second.edited;
+bool GuestRecorder::has_stale_copy(GuestId guest) const {
+  const auto* own = find_defined(board_, table_, guest);
+  return own != nullptr && is_stale(*own);
+}
+
+// A definition without a mark may as well be a person's own file.
+bool GuestRecorder::is_proved_stale(const GuestEntry& own) const {
+  return has_stale_copy(own.guest) && !revision_of(own.xml).marked.empty() &&
+         revision_of(copies_.at(own.guest).xml).has_mark;
+}
+
+bool GuestRecorder::has_recorded_all() const {
+  return table_.loaded() && table_.settled() && guests_.responsive() && !suspended() &&
+         !reads_all_ && unread_.empty();
 }
 
 void GuestRecorder::record_checked_needs(const GuestDefinition& definition) {
@@ -165,6 +236,7 @@ bool GuestRecorder::awaits_definition(GuestId guest) const {
 
 void GuestRecorder::tick(Turn& turn) {
   if (!guests_.connected()) return;
+  std::erase_if(unsettled_, [&](GuestId guest) { return settle_copy(guest, turn); });
   if (std::exchange(reads_all_, false))
     for (const auto& own : table_.entries()) read_definition(own.guest);
   std::erase_if(
@@ -179,6 +251,10 @@ void GuestRecorder::on_described(const ActDone& done, Instant now) {
   const auto found = unread_.find(done.guest);
   if (found == unread_.end() || found->second != done.ticket) return;
   found->second.reset();
+  if (!done.ok && done.running == Running::no) {
+    copies_.on_report({done.guest, "", ""}, nullptr);
+    unsettled_.erase(done.guest);
+  }
   if (done.ok || done.running != Running::unknown)
     unread_.erase(found);
   else

@@ -1,11 +1,13 @@
-// Records in the own table what happens to held guests outside Wardom: starts and intended stops,
+// Records in the own table what happens to its guests outside Wardom: starts and intended stops,
 // changed definitions, and that a guest is up.
 #pragma once
 
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
+#include "libha/core/guests/definition_copies.hpp"
 #include "libha/core/guests/local_guests.hpp"
 #include "libha/core/guests/own_table.hpp"
 #include "libha/core/model/board.hpp"
@@ -28,8 +30,12 @@ class GuestRecorder {
   void record_up(const GuestUp& up);
   // The definitions in the own table that are newer than the stored ones.
   std::vector<UnrecordedDefinition> unrecorded() const;
-  // libvirt has a definition that is not recorded, because it may come from a backup.
-  bool has_rejected_definition(GuestId guest) const;
+  // Of a guest that was last on this host: libvirt's definition is older than the record, or may
+  // be.
+  bool has_stale_copy(GuestId guest) const;
+  bool is_proved_stale(const GuestEntry& own) const;
+  // All that libvirt has is known, and stored.
+  bool has_recorded_all() const;
 
   // A definition brings no event if it changes while the guest is not held, or while libvirt or
   // this daemon is away. So it is read after each of these, and the guest is not yielded meanwhile.
@@ -49,14 +55,11 @@ class GuestRecorder {
   void resume(Turn& turn);
 
  private:
-  // What libvirt has reported of a guest's definition since this daemon began.
-  struct Reported {
-    std::size_t first_hash{0};
-    bool edited{false};
-    bool rejected{false};
-  };
-
-  Reported& note_report(const GuestDefinition& definition);
+  void record_copy(const GuestEntry& own, Turn& turn);
+  bool settle_copy(GuestId guest, Turn& turn);
+  void replace_stale_copy(const GuestEntry& own, Turn& turn);
+  void adopt_edit(const GuestEntry& refusal, Turn& turn);
+  bool is_stale(const GuestEntry& own) const;
   const UnrecordedDefinition* last_change(const GuestEntry& own) const;
   void write_definition(const UnrecordedDefinition& change);
 
@@ -68,7 +71,8 @@ class GuestRecorder {
   // The last change of each held guest. Loading the table drops what was not written, and libvirt
   // does not report it again.
   std::map<GuestId, UnrecordedDefinition> changes_;
-  std::map<GuestId, Reported> reported_;
+  DefinitionCopies copies_;
+  std::set<GuestId> unsettled_;  // their copies are new, and may have to be adopted or replaced
   bool reads_all_{false};
   std::map<GuestId, std::optional<Ticket>> unread_;  // with the call that is under way
   Instant next_read_{};

@@ -190,7 +190,9 @@ OperatorGuests::Progress OperatorGuests::stop_unheld(Pending& pending, Turn& tur
   if (!facts.standing.empty()) return std::nullopt;
   const auto* newest = facts.newest();
   const bool ended = !is_active(newest->entry->phase) || holder_is_dead(board_, *newest);
-  if (pending.command.verb == GuestVerb::stop && ended && newest->entry->wanted == Wanted::stopped)
+  const bool stops = pending.command.verb == GuestVerb::stop;
+  const bool is_to_be_checked = stops && starter_.has_outdated_record(guest);
+  if (stops && ended && newest->entry->wanted == Wanted::stopped && !is_to_be_checked)
     return Outcome{};
   if (const HostId writer = unfenced_writer(board_, guest); writer != kNoHost)
     return Outcome{kFailed, record->name + " may still run: " + not_barred_text(writer) +
@@ -199,10 +201,11 @@ OperatorGuests::Progress OperatorGuests::stop_unheld(Pending& pending, Turn& tur
   if (const auto* unrecorded = board_.unrecorded_definition(guest))
     copy_definition(entry, *unrecorded);
   if (pending.defining || recorder_.awaits_definition(guest)) return std::nullopt;
-  if (facts.record()->host != table_.self() || recorder_.has_rejected_definition(guest)) {
+  if (facts.record()->host != table_.self() || recorder_.has_stale_copy(guest)) {
     if (!state_known(guest)) return std::nullopt;
     const auto* seen = guests_.find(guest);
-    if (seen != nullptr && (seen->defined || runs(seen)) && pending.defined != entry.xml)
+    const bool has_copy = seen != nullptr && (seen->defined || runs(seen));
+    if ((has_copy || is_to_be_checked) && pending.defined != entry.xml)
       return replace_stale_definition(pending, entry, turn);
   }
   copy_policy(entry, board_.wishes_of(*record));
@@ -219,7 +222,7 @@ OperatorGuests::Progress OperatorGuests::replace_stale_definition(Pending& pendi
                                                                   const GuestEntry& record,
                                                                   Turn& turn) {
   const auto* seen = guests_.find(record.guest);
-  if (runs(seen) || seen->stopped == Stopped::saved)
+  if (runs(seen) || (seen != nullptr && seen->stopped == Stopped::saved))
     return Outcome{kRefused, host_text(table_.self()) + " has a " +
                                  (runs(seen) ? "running" : "saved") + " copy of " + record.name +
                                  " that is out of date; run the command on another host"};

@@ -16,6 +16,7 @@ void OrphanReaper::tick(Turn& turn) {
   if (revisions == scanned_ && turn.now.at < next_retry_ && !resumes) return;
   scanned_ = revisions;
   table_.check_verdict(turn);
+  drop_void_entries();
   if (resumes) recorder_.resume(turn);
   for (const auto& [guest, facts] : board_.guests()) {
     if (!table_.declared_dead() && starter_.contains(guest)) continue;
@@ -92,17 +93,27 @@ void OrphanReaper::remove_definition(const GuestSeen& seen, const Claim& owner, 
                  "); it is kept as /var/lib/wardom/definitions/" + to_uuid(seen.guest) + ".xml"});
 }
 
+// Of a retired host whose id is used again.
+void OrphanReaper::drop_void_entries() {
+  const auto is_void = [&](const GuestEntry& entry) {
+    return !table_.owns(entry) && board_.is_void(table_.self(), entry);
+  };
+  if (std::ranges::any_of(table_.entries(), is_void))
+    std::erase_if(table_.change().guests, is_void);
+}
+
 // A tombstone keeps older records of its guest from coming back to life. It may go when no table
-// has any, and does so when room is scarce.
+// has any, and does so when room is scarce. One that knows of stale images goes last.
 void OrphanReaper::drop_tombstones() {
   const auto& entries = table_.entries();
   if (entries.size() < kMaxGuestsPerHost / 4 * 3 || !table_.settled() ||
       !board_.unknown_cell().empty())
     return;
+  const bool nearly_full = entries.size() >= kMaxGuestsPerHost / 16 * 15;
   const auto needless = [&](const GuestEntry& entry) {
     const auto* facts = find_guest_facts(board_, entry.guest);
     return records_nothing(entry) && facts != nullptr && facts->claims.size() == 1 &&
-           facts->standing.empty();
+           facts->standing.empty() && (nearly_full || entry.local_disks.stale.empty());
   };
   if (std::ranges::any_of(entries, needless)) std::erase_if(table_.change().guests, needless);
 }

@@ -37,6 +37,7 @@ class OrphanReaper {
   void check_owned(const GuestEntry& own, const Claim& newest, Turn& turn);
   void kill(GuestId guest, const std::string& name, const std::string& why, Turn& turn);
   void remove_definition(const GuestSeen& seen, const Claim& owner, Turn& turn);
+  void drop_void_entries();
   void drop_tombstones();
   bool may_act(GuestId guest, Instant now) const;
 

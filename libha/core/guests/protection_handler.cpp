@@ -62,11 +62,16 @@ HostId ProtectionHandler::later_holder(const GuestEntry& offered) const {
   const auto* own = table_.find(offered.guest);
   const auto* facts = find_guest_facts(board_, offered.guest);
   const auto* record = facts == nullptr ? nullptr : facts->record();
-  if (offered.wanted == Wanted::running || own == nullptr || record == nullptr) return kNoHost;
+  if (offered.wanted == Wanted::running || record == nullptr || record->host == table_.self())
+    return kNoHost;
   const auto& newer = *record->entry;
-  const bool stale = had_by(*own) != Generation{} && had_by(newer) > had_by(*own) &&
-                     newer.manager == Manager::wardom && !newer.xml.empty() &&
-                     newer.xml != offered.xml;
+  if (newer.manager != Manager::wardom || newer.xml.empty()) return kNoHost;
+  const auto copy = revision_of(offered.xml);
+  const auto recorded = revision_of(newer.xml);
+  if (copy.own == recorded.own || copy.marked == recorded.own) return kNoHost;
+  // Without a revision, only this host's entry tells it from a person's own file.
+  const bool stale = !copy.marked.empty() || (own != nullptr && had_by(*own) != Generation{} &&
+                                              had_by(newer) > had_by(*own));
   return stale ? record->host : kNoHost;
 }
 

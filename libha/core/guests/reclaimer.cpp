@@ -34,6 +34,13 @@ void Reclaimer::tick(bool machine_stops, Turn& turn) {
     found_any_ = false;
     return;
   }
+  if (std::ranges::any_of(table_.entries(), [&](const GuestEntry& own) {
+        return (!guests_.responsive() || recorder_.awaits_definition(own.guest)) && is_unowned(own);
+      })) {
+    found_any_ = false;
+    scanned_ = {};
+    return;
+  }
   scanned_ = revisions;
   std::size_t requested = 0;
   for (const auto& own : table_.entries()) {
@@ -53,7 +60,8 @@ bool Reclaimer::reclaim_now(GuestId guest, Turn& turn) {
     return false;
   const auto* leading = board_.leading_decision();
   if (leading != nullptr && leading->guardian != DomainId{}) return false;
-  if (leading == nullptr || !guests_.connected()) return true;
+  if (leading == nullptr || !guests_.responsive() || recorder_.awaits_definition(guest))
+    return true;
   if (is_unowned(*own)) request(*own, turn);
   return requests_.contains(guest);
 }
@@ -92,9 +100,10 @@ void Reclaimer::yield_earlier_boots(Turn& turn) {
   }
 }
 
+// Once it is held, its definition here is recorded, so one that is known to be stale goes first.
 bool Reclaimer::is_unowned(const GuestEntry& own) const {
   return !table_.owns(own) && !requests_.contains(own.guest) && !left_alone_.contains(own.guest) &&
-         is_off_here(own);
+         is_off_here(own) && !recorder_.is_proved_stale(own);
 }
 
 // It is off on purpose, and no host has had it since.

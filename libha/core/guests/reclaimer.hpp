@@ -19,8 +19,13 @@ namespace wardom::core {
 class Reclaimer {
  public:
   Reclaimer(const Board& board, OwnTable& table, const LocalGuests& guests, ClaimRequests& requests,
-            const Starter& starter)
-      : board_(board), table_(table), guests_(guests), requests_(requests), starter_(starter) {}
+            const Starter& starter, const GuestRecorder& recorder)
+      : board_(board),
+        table_(table),
+        guests_(guests),
+        requests_(requests),
+        starter_(starter),
+        recorder_(recorder) {}
 
   // Requests a batch of such guests, unless the machine shuts down.
   void tick(bool machine_stops, Turn& turn);
@@ -43,6 +48,7 @@ class Reclaimer {
   const LocalGuests& guests_;
   ClaimRequests& requests_;
   const Starter& starter_;
+  const GuestRecorder& recorder_;
   InputRevisions scanned_;
   bool machine_stops_{false};
   bool found_any_{false};  // in the last scan, so another one follows

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/detect/outdated_record.hpp"
 #include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/guest_orders.hpp"
 #include "libha/core/guests/start_problems.hpp"
@@ -27,6 +28,17 @@ bool is_defined_first(const std::string& xml) {
 bool may_have_arrived(const GuestEntry* claim) {
   return claim != nullptr && claim->phase == GuestPhase::claimed_incoming && claim->hand_over &&
          claim->hand_over->done;
+}
+
+std::string outdated_record_reason(const Claim& record) {
+  const auto& name = record.entry->name;
+  return "it was changed on " + host_text(record.host) +
+         " while that could not be recorded; boot that host and start its wardomd, or " +
+         (record.entry->manager == Manager::wardom
+              ? "run `wardomctl guest stop " + name + "` and check its definition"
+              : "name its current disks in the resource's XML file, `virsh define` that, and run "
+                "`wardomctl guest protect " +
+                    name + "` and then `guest unprotect`");
 }
 
 }  // namespace
@@ -301,6 +313,10 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
       cause == Cause::start && own != nullptr && own->manager == Manager::wardom;
   if ((is_recovery(cause) || by_operator) && record != nullptr && is_tombstone(*record->entry))
     return refuse(guest, pending, "its protection has ended on " + host_text(record->host), turn);
+  // Pacemaker's start defines a guest that it has stopped.
+  if (cause == Cause::start && record != nullptr && record->host != table_.self() &&
+      (by_operator || record->entry->phase == GuestPhase::holding) && has_outdated_record(guest))
+    return refuse(guest, pending, outdated_record_reason(*record), turn);
   if (!guests_.responsive())
     return refuse(guest, pending, "libvirt does not answer on this host", turn);
   // What has arrived has its locks, and was let in by this check.
@@ -772,6 +788,12 @@ std::set<GuestId> Starter::guests() const {
   std::set<GuestId> all;
   for (const auto& [guest, pending] : starts_) all.insert(all.end(), guest);
   return all;
+}
+
+bool Starter::has_outdated_record(GuestId guest) const {
+  const auto* facts = find_guest_facts(board_, guest);
+  return facts != nullptr && facts->record() != nullptr &&
+         is_outdated(evidence_, board_, *facts->record());
 }
 
 bool Starter::is_draining(GuestId guest) const {

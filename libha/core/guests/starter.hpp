@@ -89,6 +89,8 @@ class Starter {
   bool awaits_image_lock(GuestId guest) const { return step_of<Locked>(guest) != nullptr; }
   // Its QEMU is gone, and its refusal only waits for writes in flight.
   bool is_draining(GuestId guest) const;
+  // Then no start goes by it until a person has stopped the guest.
+  bool has_outdated_record(GuestId guest) const;
   bool is_arriving(GuestId guest) const { return step_of<Arriving>(guest) != nullptr; }
   // The answer to libvirt's hook for the begin of an incoming migration.
   StartAnswer may_arrive(GuestId guest, const std::string& name) const;

@@ -173,6 +173,7 @@ class Target {
   std::optional<GuestHere> here(const std::string& guest) const { return kill_list_.locate(guest); }
   const MigrationQueue& migrations() const { return queue_; }
   std::vector<UnrecordedDefinition> unrecorded() const { return recorder_.unrecorded(); }
+  bool has_recorded_all() const { return acting_ && recorder_.has_recorded_all(); }
   std::vector<Problem> problems(Instant now) const;
 
  private:

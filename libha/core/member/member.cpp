@@ -775,6 +775,8 @@ std::vector<QueuedMigration> Member::migration_queue(Instant now) const {
 }
 
 // Below format level 3 a record does not tell whether it is newer than an announcement.
+bool Member::has_recorded_all() const { return target_->has_recorded_all(); }
+
 std::vector<UnrecordedDefinition> Member::unrecorded_definitions() const {
   return level() >= kThirdLevel ? target_->unrecorded() : std::vector<UnrecordedDefinition>{};
 }

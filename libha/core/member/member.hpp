@@ -182,6 +182,8 @@ class Member {
   const HostTable& own_table() const;
   // Those of its definitions that are not on the volume yet.
   std::vector<UnrecordedDefinition> unrecorded_definitions() const;
+  // Every definition has been read from libvirt, and is on the volume.
+  bool has_recorded_all() const;
   std::vector<GuestId> guests_with_local_disks() const;
   // Of the images that this host created for its claim by that generation.
   CopyFate copy_fate(GuestId guest, Generation claimed_by) const;

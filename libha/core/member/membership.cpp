@@ -73,6 +73,15 @@ std::vector<HostId> Membership::former_members_that_may_run() const {
   return hosts;
 }
 
+// A former member stays until its retirement is recorded. If it cannot retire, it stays while its
+// table has the newest record of some guest.
+bool Membership::is_needed(HostId former) const {
+  const auto due = due_retirement(evidence_, board_, former);
+  if (!due) return board_.has_last_word(former);
+  const auto* leading = board_.leading_decision();
+  return leading == nullptr || std::ranges::count(leading->retirements, *due) == 0;
+}
+
 std::vector<Proposer> Membership::wanted_directory(const Decider& decider, Instant now) const {
   if (!unconfirmed_hosts(now).empty() || !asked_by_all(evidence_, board_)) return {};
   // The records of a host that is dropped must have been read first: nobody reads them later.
@@ -80,12 +89,8 @@ std::vector<Proposer> Membership::wanted_directory(const Decider& decider, Insta
   const auto& present = board_.lock().value.directory;
   std::vector<Proposer> wanted;
   wanted.reserve(settings_.members.size());
-  // A former member stays while its table has the newest record of some guest (that it runs there,
-  // that it is no longer protected, or the only copy of its definition), and while it may still
-  // claim one.
   for (const auto& one : present)
-    if (evidence_.has(one.host) || board_.has_last_word(one.host) ||
-        decider.awaits_claims_of(one.host))
+    if (evidence_.has(one.host) || decider.awaits_claims_of(one.host) || is_needed(one.host))
       wanted.push_back(one);
   // New members get the room that is left: a ballot with a larger directory cannot be written.
   for (HostId host : settings_.members)

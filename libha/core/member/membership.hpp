@@ -42,6 +42,7 @@ class Membership {
   std::vector<HostId> unconfirmed_hosts(Instant now) const;
   std::vector<HostId> former_members() const;
   std::vector<HostId> former_members_that_may_run() const;
+  bool is_needed(HostId former) const;
 
   const MemberSettings& settings_;
   const Evidence& evidence_;

@@ -155,6 +155,8 @@ void VolumePoller::request_unannounced(const LockView& lock, Sequence own_decisi
     board_.want_decision(host);
     board_.want_table(host);
   }
+  for (HostId host : board_.archives())
+    if (board_.table(host).in_doubt()) board_.want_table(host);
   if (now < next_scrub_ || !(lock.mine || lock.backup)) return;
   next_scrub_ = now + kScrubInterval;
   board_.want_decision(members[scrubs_++ % members.size()]);

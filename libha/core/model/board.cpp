@@ -75,6 +75,7 @@ void Board::want_words() {
 void Board::want_all() {
   for (HostId host : proposers()) want_table(host);
   for (HostId host : sources_) want_table(host);
+  for (HostId host : archives_) want_table(host);
   want_words();
 }
 
@@ -85,7 +86,7 @@ bool Board::has_last_word(HostId host) const {
   const auto last = newest_decision();
   for (const auto& ceded : decision(last.host).record.ceded)
     for (const auto& entry : kept.record.guests)
-      if (entry.guest == ceded.guest) return true;
+      if (entry.guest == ceded.guest && !is_void(host, entry)) return true;
   const auto& all = guests();
   return std::any_of(all.begin(), all.end(), [&](const auto& one) {
     const auto& claims = one.second.claims;
@@ -163,11 +164,13 @@ void Board::find_sources() {
   std::set<HostId> sources;
   for (const auto& takeover : leading->takeovers)
     for (const auto& taken : takeover.guests)
-      if (takeover.stands && !taken.here && !decisions_.contains(taken.from))
+      if (takeover.stands && !taken.here && !decisions_.contains(taken.from) &&
+          !archives_.contains(taken.from))
         sources.insert(taken.from);
   if (sources == sources_) return;
   for (HostId host : sources_)
-    if (!sources.contains(host) && !decisions_.contains(host)) tables_.erase(host);
+    if (!sources.contains(host) && !decisions_.contains(host) && !archives_.contains(host))
+      tables_.erase(host);
   for (HostId host : sources) {
     if (!tables_.contains(host)) want_table(host);
     tables_[host];
@@ -312,6 +315,8 @@ void Board::on_read(const CellSeen& cell, Instant issued) {
     if (changed) note_verdicts(kept.record);
     if (kept.record.domain != domain_) kept.record = {};
     level_ = std::max(level_, kept.record.level);
+    if (changed)
+      for (const auto& one : kept.record.retirements) note_retirement(one);
     if (changed) find_sources();
     for (const auto& fence : kept.record.fences) note_fence(fence);
   }
@@ -366,6 +371,25 @@ void Board::note_fence(const StorageFence& fence) {
   if (known == nullptr || fence.follows(*known)) fences_[fence.host] = fence;
 }
 
+void Board::note_retirement(const Retirement& retirement) {
+  const HostId host = retirement.host;
+  auto& known = retirements_[host];
+  known = std::max(known, retirement);
+  if (!known.keeps_records()) {
+    archives_.erase(host);
+  } else if (archives_.insert(host).second) {
+    tables_[host];
+    want_table(host);
+  }
+}
+
+bool Board::is_void(HostId host, const GuestEntry& entry) const {
+  const auto found = retirements_.find(host);
+  return found != retirements_.end() && entry.under < found->second.void_below &&
+         entry.holder.number <= found->second.void_boot &&
+         (!is_active(entry.phase) || verdict_on(host, entry.holder) != nullptr);
+}
+
 const StorageFence* Board::decided_fence(HostId host, const Incarnation& boot) const {
   const auto* said = fences_.contains(host) ? last_said() : nullptr;
   if (said != nullptr)
@@ -410,6 +434,7 @@ Level Board::oldest_level(Level most) const {
     consider(ballots_.at(host));
     consider(tables_.at(host));
   }
+  for (HostId host : archives_) consider(tables_.at(host));
   return oldest;
 }
 
@@ -419,6 +444,7 @@ bool Board::read_since(Instant since) const {
     return table.read_issued && *table.read_issued >= since;
   };
   return std::all_of(proposers_.begin(), proposers_.end(), read) &&
+         std::all_of(archives_.begin(), archives_.end(), read) &&
          std::all_of(sources_.begin(), sources_.end(), read) && words_read_since(since);
 }
 
@@ -458,6 +484,8 @@ std::string Board::unknown_cell() const {
            "of the volume";
   if (auto doubt = unknown_word(); !doubt.empty()) return doubt;
   for (HostId host : proposers())
+    if (table(host).in_doubt()) return doubt_about("host table of host ", host, table(host));
+  for (HostId host : archives_)
     if (table(host).in_doubt()) return doubt_about("host table of host ", host, table(host));
   return {};
 }
@@ -621,10 +649,12 @@ std::map<GuestId, GuestFacts> Board::gather() const {
   std::map<GuestId, GuestFacts> all;
   made_.clear();
   for (const auto& [host, kept] : tables_) {
-    // The table of a host that has left the directory is read no more, and others have newer
-    // records of its guests. Its claims would never end.
-    if (sources_.contains(host) || !std::ranges::binary_search(proposers_, host)) continue;
+    // Any other host has left the directory when others had newer records of all its guests. Its
+    // claims would never end.
+    const bool counts = std::ranges::binary_search(proposers_, host) || archives_.contains(host);
+    if (sources_.contains(host) || !counts) continue;
     for (const auto& entry : kept.record.guests) {
+      if (is_void(host, entry)) continue;
       auto& facts = all[entry.guest];
       facts.claims.push_back({host, &entry});
       facts.top = std::max(facts.top, entry.generation);

@@ -132,6 +132,12 @@ class Board {
   // Every host whose cells count: the members, and the newest directory, in which a host stands
   // that wardom.toml names no more for as long as it may have a guest.
   const std::vector<HostId>& proposers() const { return proposers_; }
+  // The retired hosts whose tables count beside theirs.
+  const std::set<HostId>& archives() const { return archives_; }
+  // The record that holds of each retired host. Once seen it is kept, as a verdict is.
+  const std::map<HostId, Retirement>& retirements() const { return retirements_; }
+  // An entry in that host's table which its retirement has ended for good.
+  bool is_void(HostId host, const GuestEntry& entry) const;
   const LockWord& lock() const { return lock_; }
   // The newest directory names it: whoever decides next reads its cells, whatever his wardom.toml
   // says. Only such a host is given guests.
@@ -211,6 +217,7 @@ class Board {
  private:
   void note_verdicts(const Decision& decision);
   void note_fence(const StorageFence& fence);
+  void note_retirement(const Retirement& retirement);
   bool keep_ballot(HostId host, const CellSeen& cell, Instant issued);
   LockWord find_lock() const;
   std::string conflict() const;
@@ -241,6 +248,8 @@ class Board {
   LockWord lock_;
   std::vector<HostId> proposers_;
   std::set<HostId> sources_;  // of other domains, whose tables have guests that were taken over
+  std::map<HostId, Retirement> retirements_;
+  std::set<HostId> archives_;
   ByHost<Verdict> verdicts_;
   ByHost<StorageFence> fences_;
   std::set<Cell> wanted_;

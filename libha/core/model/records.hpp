@@ -13,6 +13,7 @@
 #include "libha/core/base/level.hpp"
 #include "libha/core/base/time.hpp"
 #include "libha/core/model/balance_records.hpp"
+#include "libha/core/model/guest_filter.hpp"
 #include "libha/core/model/health_records.hpp"
 #include "libha/core/model/nfs_locks.hpp"
 #include "libha/core/model/storage_fence.hpp"
@@ -260,6 +261,8 @@ struct Slot {
   bool follows_own_boot{false};
   // This incarnation never stays up beyond a lease that it publishes. From format level 4 on.
   bool resets{false};
+  // The guests that its keeper saw change while nothing could be recorded. Likewise.
+  GuestFilter changed{};
   friend bool operator==(const Slot&, const Slot&) = default;
 };
 
@@ -286,6 +289,7 @@ struct Verdict {
   std::string detail;  // for people, at most 200 bytes
   // It may have changed its guests' definitions, and neither stored nor announced that; level 3.
   bool unrecorded{false};
+  GuestFilter changed{};  // as its last slot had it; level 4
   friend bool operator==(const Verdict&, const Verdict&) = default;
 };
 
@@ -490,6 +494,20 @@ struct DeferredMaintenance {
   friend bool operator==(const DeferredMaintenance&, const DeferredMaintenance&) = default;
 };
 
+// A host that was removed from its domain (decision 0088). Level 4. Of two records of one host, the
+// greater one holds.
+struct Retirement {
+  HostId host;
+  LockVersion version;  // under which this was decided
+  // Its ended entries of lower lock versions, and of boots up to this one, count no more.
+  LockVersion void_below;
+  std::uint64_t void_boot{0};
+  // Its table has the newest record of some guest, and is still read.
+  bool keeps_records() const { return void_below < version; }
+  friend auto operator<=>(const Retirement&, const Retirement&) = default;
+};
+inline constexpr std::size_t kMaxRetirements = 512;
+
 // What a host has decided while it was decider.
 struct Decision {
   LockVersion version;
@@ -517,6 +535,7 @@ struct Decision {
   std::vector<core::RecordedMove> balance{};
   std::vector<DeferredMaintenance> maintenances{};  // each host once
   std::vector<StorageFence> fences{};               // the newest of each host
+  std::vector<Retirement> retirements{};            // each host once
   friend bool operator==(const Decision&, const Decision&) = default;
 };
 

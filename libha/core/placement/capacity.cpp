@@ -57,8 +57,8 @@ std::vector<Candidate> Capacity::fit_hosts(Instant now, bool include_maintenance
   return fit;
 }
 
-std::vector<Candidate> Capacity::candidates(Instant now) const {
-  auto fit = fit_hosts(now);
+std::vector<Candidate> Capacity::candidates(Instant now, bool include_maintenance) const {
+  auto fit = fit_hosts(now, include_maintenance);
   const auto find = [&](HostId host) {
     const auto found = std::find_if(fit.begin(), fit.end(),
                                     [&](const Candidate& one) { return one.host == host; });

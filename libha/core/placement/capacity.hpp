@@ -53,7 +53,7 @@ class Capacity {
   // The hosts that can take a guest, with their load only.
   std::vector<Candidate> fit_hosts(Instant now, bool include_maintenance = false) const;
   // The same hosts with everything that placement considers.
-  std::vector<Candidate> candidates(Instant now) const;
+  std::vector<Candidate> candidates(Instant now, bool include_maintenance = false) const;
   // Valid until the board or this host's decision changes.
   const GuestGroups& groups() const;
   // A guest with what it has used lately, and where its groups are.

@@ -315,13 +315,28 @@ std::vector<TakenGuest> Guard::lost_guests(const OtherDomain& seen,
   return lost;
 }
 
+// A guest with an outdated record is left to its own domain, whose hosts know the change.
+std::vector<TakenGuest> Guard::guests_to_take(Ward& ward, const OtherDomain& seen,
+                                              const std::vector<Takeover>& standing) const {
+  std::vector<TakenGuest> guests;
+  ward.outdated.clear();
+  for (const auto& lost : lost_guests(seen, standing)) {
+    if (!ward.overrides_outdated &&
+        seen.has_outdated_record(lost.guest, settings_.outdated_record_waits))
+      ward.outdated.push_back(seen.board().guests().at(lost.guest).record()->entry->name);
+    else
+      guests.push_back(lost);
+  }
+  return guests;
+}
+
 void Guard::ask(DomainId domain, Ward& ward, OtherDomain& seen, OwnCell<Decision>& cell,
                 Turn& turn) {
   const auto last = seen.board().newest_decision();
   const auto& said = seen.board().decision(last.host).record;
   const bool ours = last.host != kNoHost && said.guardian == settings_.own;
   ward.seen_to = true;
-  if (lost_guests(seen, cell.wanted().takeovers).empty()) return;
+  if (guests_to_take(ward, seen, cell.wanted().takeovers).empty()) return;
   // Its hosts would not look for a takeover when they return, so nobody may override this.
   if (!ours)
     ward.obstacle = Problem{"takeover-waits/not-recorded"_problem, about(domain)};
@@ -348,7 +363,7 @@ void Guard::take(Ward& ward, OtherDomain& seen, OwnCell<Decision>& cell, std::si
     ward.seen_to = false;
     return;
   }
-  takeover.guests = lost_guests(seen, cell.wanted().takeovers);
+  takeover.guests = guests_to_take(ward, seen, cell.wanted().takeovers);
   takeover.stands = true;
   overflow_.drop_bids(domain, cell);
   // What it had taken over of this domain's is this domain's again, and so is what it had not taken
@@ -501,6 +516,11 @@ void Guard::confirm_dead(const OperatorAsk& command, bool armed, Turn& turn) {
   turn.note({Severity::notice, "operator", command.host, {}, {}, Step::confirm_dead,
              "incarnation " + to_text(command.incarnation) + " was seen off, says " + command.by});
   auto& ward = wards_[seen->first];
+  if (!ward.obstacle && ward.seen_to && !ward.outdated.empty()) {
+    ward.overrides_outdated = true;
+    ward.seen_to = false;
+    return answer(0, " counts as dead, and its domain's guests start from their outdated records");
+  }
   if (!ward.obstacle || ward.obstacle->id != "takeover-waits/disarmed"_problem)
     return answer(0, " counts as dead; `wardomctl status` shows what else its domain's guests "
                      "wait for");
@@ -537,6 +557,10 @@ void Guard::add_problems(const Decision& said, std::vector<Problem>& list) const
     if (seen == nullptr || !seen->silent()) continue;
     if (const auto ward = wards_.find(domain); ward != wards_.end() && ward->second.obstacle)
       list.push_back(*ward->second.obstacle);
+    else if (ward != wards_.end() && ward->second.seen_to && !ward->second.outdated.empty())
+      list.push_back({"takeover-waits/outdated"_problem,
+                      {{}, ward->second.outdated, domain},
+                      seen->any_boot()});
     if (seen->board().unknown_cell().empty() && lost_guests(*seen, said.takeovers).empty())
       continue;
     if (said.disarmed)

@@ -24,6 +24,7 @@ struct GuardSettings {
   DomainId guardian;                            // of the own domain; 0: none
   std::vector<DomainId> wards;                  // whose guardian the own domain is
   std::map<DomainId, std::vector<HostId>> others;  // all other domains' hosts, each sorted by id
+  bool outdated_record_waits{false};            // as in Placing
 };
 
 class Guard {
@@ -77,6 +78,8 @@ class Guard {
     bool seen_to{false};                // nothing is left to be taken over until a host of it lives
     std::optional<Problem> obstacle;    // its guests are not taken over, though it is dead
     bool overrides_disarm{false};       // a person has asked for the takeover all the same
+    std::vector<std::string> outdated;  // the guests that are left there for their records
+    bool overrides_outdated{false};     // a person has asked for these too
   };
 
   OtherDomain* other(DomainId domain);
@@ -91,6 +94,8 @@ class Guard {
                              const std::vector<Takeover>& standing) const;
   std::vector<TakenGuest> lost_guests(const OtherDomain& seen,
                                       const std::vector<Takeover>& standing) const;
+  std::vector<TakenGuest> guests_to_take(Ward& ward, const OtherDomain& seen,
+                                         const std::vector<Takeover>& standing) const;
   void settle_taken(DomainId domain, OtherDomain& seen, OwnCell<Decision>& cell, Instant now);
   void settle_ceded(DomainId domain, OwnCell<Decision>& cell, Turn& turn);
   void add_ceded_problems(const Decision& said, std::vector<Problem>& list) const;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/detect/outdated_record.hpp"
 #include "libha/core/detect/proofs.hpp"
 #include "libha/core/model/guest_life.hpp"
 
@@ -188,6 +189,15 @@ void OtherDomain::judge_slots(Instant now) {
 void OtherDomain::add_awaited_hosts(std::vector<Problem>& list) const {
   for (const auto& problem : awaited_)
     if (std::ranges::count(list, problem) == 0) list.push_back(problem);
+}
+
+bool OtherDomain::has_outdated_record(GuestId guest, bool in_doubt) const {
+  const auto& record = *board_.guests().at(guest).record();
+  if (is_outdated(evidence_, board_, record)) return true;
+  if (!in_doubt || !is_active(record.entry->phase)) return false;
+  const auto& boot = record.entry->holder;
+  if (const auto* verdict = board_.verdict_on(record.host, boot)) return verdict->unrecorded;
+  return evidence_.has(record.host) && died_unrecorded(evidence_, record.host, boot);
 }
 
 std::vector<Argument> OtherDomain::any_boot() const {

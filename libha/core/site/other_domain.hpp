@@ -49,6 +49,8 @@ class OtherDomain {
   void add_awaited_hosts(std::vector<Problem>& list) const;
   // The arguments of `host confirm-dead` for the first of its hosts that has ever run.
   std::vector<Argument> any_boot() const;
+  // The guest's record is outdated; or, with `in_doubt`, it may be.
+  bool has_outdated_record(GuestId guest, bool in_doubt) const;
   bool seeks() const { return seeks_; }  // and its decider has guests without a place
   // What its decider has said. The lock was read no earlier, so nobody is known to have followed;
   // nullptr: that is not known.

@@ -1,5 +1,7 @@
 #include "libha/features/guests/probes/guest_findings.hpp"
 
+#include "libha/core/model/revision.hpp"
+
 namespace wardom::daemon {
 namespace {
 
@@ -33,6 +35,15 @@ void restore_marks(libvirt::LibvirtHypervisor& hypervisor, const core::Member& m
   for (const auto& guest : hypervisor.take_unmarked())
     if (const auto entry = held_here(member, self, guest); entry && !entry->hand_over)
       hypervisor.restore_mark(guest, entry->generation);
+  // A few at a time: each costs libvirt two synced files, and after an upgrade all are due.
+  int budget = 8;
+  hypervisor.mark_revisions([&](GuestId guest, const std::string& revision) {
+    const auto entry = budget > 0 ? held_here(member, self, guest) : std::nullopt;
+    const bool recorded = entry && entry->holder == member.incarnation() && !entry->hand_over &&
+                          !entry->parting && core::revision_of(entry->xml).own == revision;
+    if (recorded) --budget;
+    return recorded;
+  });
 }
 
 }  // namespace wardom::daemon

@@ -9,7 +9,7 @@ namespace wardom::core::sample {
 namespace {
 
 struct OperatorRig : GuestsRig {
-  Reclaimer reclaimer{board, table, guests, requests, starter};
+  Reclaimer reclaimer{board, table, guests, requests, starter, recorder};
   OperatorGuests commands{board,   table, guests,    requests, starter,
                           stopper, idle,  reclaimer, recorder};
 

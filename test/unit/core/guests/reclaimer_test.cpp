@@ -7,7 +7,7 @@ namespace wardom::core::sample {
 namespace {
 
 struct ReclaimRig : GuestsRig {
-  Reclaimer reclaimer{board, table, guests, requests, starter};
+  Reclaimer reclaimer{board, table, guests, requests, starter, recorder};
 
   void load_stopped_guest_of_earlier_boot() {
     auto own = held_entry();

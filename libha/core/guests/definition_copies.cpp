@@ -1,0 +1,32 @@
+#include "libha/core/guests/definition_copies.hpp"
+
+#include <utility>
+
+namespace wardom::core {
+
+bool DefinitionCopies::on_report(const GuestDefinition& definition, const GuestEntry* claim) {
+  const auto [at, first] = copies_.try_emplace(definition.guest);
+  auto& copy = at->second;
+  copy.definition = definition;
+  const auto before = std::exchange(copy.revision, revision_of(definition.xml));
+  if (before.own == copy.revision.own) return false;
+  if (!first) copy.before = before;
+  copy.by_start = claim != nullptr && !before.is_akin_to(revision_of(claim->xml));
+  return true;
+}
+
+Lineage DefinitionCopies::lineage(const GuestEntry& record, bool last_host) const {
+  const auto found = copies_.find(record.guest);
+  if (found == copies_.end() || found->second.definition.xml.empty()) return Lineage::same;
+  const auto& [definition, copy, before, by_start] = found->second;
+  const auto recorded = revision_of(record.xml);
+  if (copy.own == recorded.own || (by_start && copy.is_akin_to(recorded))) return Lineage::same;
+  if (copy.marked == recorded.own || (before && before->is_akin_to(recorded)))
+    return Lineage::edited;
+  // The record is an edit too, after which the mark was not renewed.
+  const bool edited_again = copy.has_changed_since_marked() && copy.is_akin_to(recorded);
+  const bool from_own_file = before && copy.marked.empty();
+  return last_host && (edited_again || from_own_file) ? Lineage::edited : Lineage::stale;
+}
+
+}  // namespace wardom::core

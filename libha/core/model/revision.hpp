@@ -1,0 +1,24 @@
+// The revision of a guest's definition is a digest of its content. Wardom's mark in libvirt's copy
+// names the revision that was last recorded from it, so every copy tells what it descends from
+// (decision 0087). Pure functions on XML as libvirt prints it.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace wardom::core {
+
+struct Revision {
+  std::string own;     // of the content, without the mark, white space and quotes
+  std::string marked;  // empty: the mark names none, or there is no mark
+  bool has_mark{false};
+  // Both have the same content, or were made from the same.
+  bool is_akin_to(const Revision& other) const {
+    return own == other.own || (!marked.empty() && marked == other.marked);
+  }
+  bool has_changed_since_marked() const { return !marked.empty() && marked != own; }
+};
+
+Revision revision_of(std::string_view xml);
+
+}  // namespace wardom::core
