@@ -1,6 +1,7 @@
 #include "disk_check.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <fstream>
 #include <sstream>
 #include <utility>
@@ -12,6 +13,7 @@
 #include "libha/base/proc/process.hpp"
 #include "libha/features/guests/disks/disk_keys.hpp"
 #include "libha/features/guests/disks/disk_list.hpp"
+#include "libha/features/guests/disks/left_images.hpp"
 #include "libha/features/guests/disks/resolve.hpp"
 
 namespace wardom::hook {
@@ -63,6 +65,25 @@ std::optional<std::string> conflict_by_child(const GuestDisks& guest,
   return found.text ? found.text : find();  // better to hang than to let a second writer pass
 }
 
+// The first image that the guest uses of those that a migration has left behind; empty: none.
+std::string stale_image(const GuestDisks& guest, const std::filesystem::path& notes,
+                        std::chrono::milliseconds timeout) {
+  if (std::error_code failed; !std::filesystem::exists(notes, failed)) return {};
+  const auto find = [&]() -> std::string {
+    std::vector both{guest, GuestDisks{}};
+    for (const auto& path : disk_copy::LeftImages(notes).all_stale())
+      both.back().disks.push_back(guestdisks::disk_at(path, guestdisks::Access::writes, false));
+    if (both.back().disks.empty()) return {};
+    guestdisks::resolve(both, timeout);
+    for (const auto& used : both.front().disks)
+      for (const auto& stale : both.back().disks)
+        if (used.access != guestdisks::Access::views && guestdisks::overlap(used, stale))
+          return stale.source;
+    return {};
+  };
+  return look_up_in_child(find, timeout).text.value_or("");
+}
+
 // Resolved keys name the disk by each of its paths, or as a network disk.
 bool is_shared(const guestdisks::Disk& disk, const proc::Mounts& mounts,
                const std::vector<std::string>& declared) {
@@ -107,6 +128,15 @@ std::optional<std::string> disk_refusal(const std::string& list_path, std::strin
   if (!owners)
     return "guest " + guest->name + " may write a protected guest's disk: " + list_path +
            " cannot be read. Restart wardomd ('systemctl restart wardomd'), which writes it anew";
+  // A protected guest's record says which images are current.
+  if (std::ranges::count(*owners, guest->guest, &GuestDisks::guest) == 0)
+    if (const auto stale = stale_image(
+            *guest, std::filesystem::path(list_path).replace_filename(disk_copy::kNotesFolder),
+            timeout);
+        !stale.empty())
+      return "Wardom refuses guest " + guest->name + ": " + stale +
+             " is out of date, since a migration has copied it to another host. Start the guest "
+             "there, and delete this file; to use the old data all the same, run 'touch' on it";
   const auto clusters = guestdisks::decode_clusters(
       proc::read_file(list_path + guestdisks::kClusterListSuffix).value_or(""));
   auto found = guestdisks::conflict(*guest, *owners, clusters);

@@ -58,6 +58,7 @@ void GuestsFeature::open(CommandHandlers& handlers) {
   definitions_.emplace(to_core, relay, context_.state_dir() / "unrecorded");
   handlers.add(requests_, hook_, *protection_, *router_, *definitions_, needs_.disk_copies());
   hook_.update_disks_by([this] { return update_disk_list(); });
+  hook_.check_starts_by(std::bind_front(&GuestNeeds::check_start, &needs_));
   to_core.search_copies_by([this](const Newcomer& guest, CopiesChecked then) {
     search_copies(context_.sight(), *context_.relay, guest, std::move(then));
   });

@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "hook.hpp"
+#include "libha/features/guests/disks/block_identity.hpp"
 #include "libha/features/guests/disks/disk_list.hpp"
 #include "libha/features/guests/disks/resolve.hpp"
 #include "libvirt_daemon_double.hpp"
@@ -75,6 +76,44 @@ TEST_CASE("hook_refuses_a_second_writer_whatever_wardomd_says") {
                Catch::Contains(store.dir + "/db, a disk of protected guest db"));
   CHECK(store.refusal(disk, "db").empty());
   CHECK(store.refusal(file_disk(store.image("own"))).empty());
+}
+
+TEST_CASE("paths_partitions_and_volumes_overlap_with_their_lun") {
+  const Store sysfs;
+  const fs::path root = sysfs.dir;
+  const auto put = [&](const std::string& file, const std::string& text) {
+    fs::create_directories((root / file).parent_path());
+    std::ofstream(root / file) << text << '\n';
+  };
+  const auto map = [&](const std::string& name, const std::string& uuid, const std::string& on) {
+    put(name + "/dm/uuid", uuid);
+    fs::create_directory(root / name / "slaves");
+    fs::create_symlink(root / on, root / name / "slaves" / on);
+  };
+  put("sda/device/wwid", "naa.6001");
+  put("sdb/device/wwid", "naa.6001");
+  put("sdc/device/wwid", "naa.6002");
+  put("sdb/sdb1/partition", "1");
+  put("sdb/sdb2/partition", "2");
+  map("dm-0", "mpath-36001", "sda");
+  map("dm-1", "part1-mpath-36001", "dm-0");
+  map("dm-2", "LVM-a", "dm-1");
+  map("dm-3", "LVM-b", "dm-1");
+  const auto [first, second, overlaps] = GENERATE(table<std::string, std::string, bool>({
+      {"sda", "sdb", true},
+      {"dm-0", "sdb", true},
+      {"sdb/sdb1", "dm-0", true},
+      {"sdb/sdb1", "dm-1", true},
+      {"sdb", "dm-2", true},
+      {"sda", "sdc", false},
+      {"sdb/sdb1", "sdb/sdb2", false},
+      {"sdb/sdb2", "dm-2", false},
+      {"dm-2", "dm-3", false},
+  }));
+  CAPTURE(first, second);
+  CHECK(guestdisks::overlap({.source = first, .keys = guestdisks::block_keys(root / first)},
+                            {.source = second, .keys = guestdisks::block_keys(root / second)}) ==
+        overlaps);
 }
 
 TEST_CASE("a_device_number_of_an_inactive_volume_is_not_held_against_the_next_one") {

@@ -185,6 +185,28 @@ class DiskCopy(DiskCopyCase):
 
 
 @slow
+class DiskCopyUnprotected(DiskCopyCase):
+    def test_virsh_starts_neither_a_blank_nor_a_stale_image(self) -> None:
+        definition = self.cluster.must("n1", "virsh", "dumpxml", "--inactive", "g1")
+        self.copy_to("n2")
+        self.cluster.ctl("n3", "guest", "stop", "g1", "--force")
+        with self.subTest("blank"):  # as if the data had been sent to another machine
+            self.cluster.must("n2", "sh", "-ec", "for image; do touch -d @7 $image; "
+                              "stat -c '%i:7:0 %n' $image; done "
+                              ">/var/lib/wardom/disk-copies/$(virsh domuuid g1).blank",
+                              "sh", *self.paths)
+            self.assert_refused(self.cluster.run("n2", "virsh", "start", "g1"),
+                                "nothing has arrived in it")
+        self.cluster.ctl("n3", "guest", "stop", "g1", "--force")
+        self.cluster.ctl("n3", "guest", "unprotect", "g1")
+        eventually("n1 knows it", lambda: not self.cluster.guest_view("n1", "g1"))
+        self.cluster.must("n1", "virsh", "define", "/dev/stdin", stdin=definition)
+        self.assert_refused(self.cluster.run("n1", "virsh", "start", "g1"), "is out of date")
+        self.cluster.must("n1", "touch", *self.paths)
+        self.cluster.must("n1", "virsh", "start", "g1")
+
+
+@slow
 class DiskCopyCut(DiskCopyCase):
     def test_neither_an_incomplete_nor_a_stale_copy_is_started(self) -> None:
         self.begin_copy("n2")

@@ -136,7 +136,8 @@ HostId host_to_adopt(const Sight& sight, const Relay& relay, const GuestEntry& g
   return host != kNoHost && relay.why_unreachable(host).empty() ? host : sight.self.id;
 }
 
-// The record of which copy counts is enforced only while the guest is protected.
+// The record of which copy counts is enforced only while the guest is protected. After that the
+// hook knows the stale copies, but no incomplete one.
 control::Answer with_disk_warning(const Sight& sight, const GuestEntry& guest,
                                   const control::Answer& answer) {
   const HostId host = core::disk_host(guest);
@@ -145,11 +146,9 @@ control::Answer with_disk_warning(const Sight& sight, const GuestEntry& guest,
   stale.reserve(guest.local_disks.stale.size());
   for (const auto& copy : guest.local_disks.stale) stale.push_back(name_of_host(sight, copy.host));
   return with_notes(
-      answer,
-      {.warning = "its current disks are on " + name_of_host(sight, host) + "; a copy on " +
-                  (stale.empty() ? "" : joined(stale) + " or ") +
-                  "any other host is stale or incomplete, and nothing keeps `virsh start` from " +
-                  "booting it now"});
+      answer, {.warning = "its current disks are on " + name_of_host(sight, host) + "; a copy on " +
+                          (stale.empty() ? "" : joined(stale) + " or ") +
+                          "any other host is stale or incomplete, so start it nowhere else"});
 }
 
 // A start or a stop does no harm if it is repeated, and a silent host may just have died.

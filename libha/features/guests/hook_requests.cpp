@@ -1,5 +1,6 @@
 #include "libha/features/guests/hook_requests.hpp"
 
+#include <algorithm>
 #include <boost/json.hpp>
 #include <optional>
 #include <string>
@@ -71,12 +72,28 @@ void HookRequests::may_start(const Call<api::MayStart>& call) {
   if (!request.guest) return answer(hook_line({.error = "may-start: `guest` is not a UUID"}));
   if (!request.op) return answer(hook_line({.error = "may-start: `op` is not known"}));
   const Question question{*request.guest, request.name, *request.op, answer};
+  const auto& member = core_.sight().loop.member();
+  const auto& own = member.own_table().guests;
+  const auto held = std::ranges::find(own, question.guest, &GuestEntry::guest);
+  if (!check_start_ || question.op != core::HookOp::prepare || request.everywhere ||
+      held == own.end() || held->phase != GuestPhase::holding ||
+      held->holder != member.incarnation())
+    return answer_by_records(question, request.everywhere);
+  // The records come last, so that the permission is no older for this check.
+  check_start_(*held, [this, question](const std::optional<std::string>& no) {
+    if (no) return question.answer(start_refused(*no, false));
+    answer_by_records(question, false);
+  });
+}
+
+void HookRequests::answer_by_records(const Question& question, bool everywhere) {
+  const auto& answer = question.answer;
   const auto start = ask_core(question);
   if (!start.allowed) return;
   if (start.covered) return answer(hook_line({.ok = true, .known = true}));
   // A final answer costs a read of every table, so the hook asks for it only where it matters.
   // "other_domains" is the key on which the hooks of earlier releases do that too.
-  if (!request.everywhere)
+  if (!everywhere)
     return answer(hook_line({.ok = true, .known = start.known, .other_domains = true}));
   reads_.await([this, question](Result<void> read) {
     if (read && update_disks_) read = update_disks_();

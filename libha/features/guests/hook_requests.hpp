@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -21,6 +22,10 @@ class HookRequests {
   bool asked() const { return asked_; }
   // `update`: brings the hook's list of protected disks up to date with what the core has read.
   void update_disks_by(std::function<Result<void>()> update) { update_disks_ = std::move(update); }
+  // `check`: why a guest that this host holds must not start, as Wardom's own starts find out.
+  using StartCheck =
+      std::function<void(const GuestEntry&, std::function<void(std::optional<std::string>)>)>;
+  void check_starts_by(StartCheck check) { check_start_ = std::move(check); }
   // After each turn of the loop.
   void tick() { reads_.tick(); }
 
@@ -31,6 +36,7 @@ class HookRequests {
     core::HookOp op;
     control::Answer answer;
   };
+  void answer_by_records(const Question& question, bool everywhere);
   // A refusal has been answered.
   core::StartAnswer ask_core(const Question& question);
   void answer_after_read(const Question& question);
@@ -38,6 +44,7 @@ class HookRequests {
   CoreRequests& core_;
   FreshReads reads_{core_};
   std::function<Result<void>()> update_disks_;
+  StartCheck check_start_;
   bool asked_{false};
 };
 

@@ -163,12 +163,30 @@ void DiskCopies::note_offers(const core::Member& member) {
   }
 }
 
+// At once, since the guest may be unprotected before the next round. The hook goes by the note.
+void DiskCopies::note_departures(const core::Member& member) {
+  for (const auto& own : member.own_table().guests) {
+    if (own.phase != GuestPhase::yielded || !own.hand_over || !core::copies_disks(own) ||
+        own.local_disks.host == self_ ||
+        std::exchange(departures_[own.guest], own.generation) == own.generation)
+      continue;
+    using Paths = std::vector<std::string>;
+    run<Paths>(
+        *stale_lane_, own.guest,
+        [left = left_, guest = own.guest, held_by = own.generation] {
+          return left.stale(guest, held_by);
+        },
+        [](const Result<Paths>&) {});
+  }
+}
+
 void DiskCopies::warn(GuestId guest, const std::string& text) const {
   outputs_.tell({core::Severity::warning, "libvirt", self_, guest, {}, {}, text});
 }
 
 void DiskCopies::after_turn(const core::Member& member) {
   note_offers(member);
+  note_departures(member);
   for (const auto& own : member.own_table().guests) {
     const CopyId copy{own.guest, own.generation};
     if (own.phase != GuestPhase::claimed_incoming || !core::copies_disks(own) ||

@@ -18,7 +18,7 @@
 #include "libha/adapters/libvirt/job_lane.hpp"
 #include "libha/core/member/member.hpp"
 #include "libha/features/guests/disk_copy/image_store.hpp"
-#include "libha/features/guests/disk_copy/left_images.hpp"
+#include "libha/features/guests/disks/left_images.hpp"
 #include "libha/features/guests/needs/site.hpp"
 
 namespace wardom::daemon {
@@ -66,6 +66,7 @@ class DiskCopies {
   void run(libvirt::JobLane& lane, GuestId guest, std::function<Result<Value>()> work,
            std::function<void(Result<Value>)> done);
   void note_offers(const core::Member& member);
+  void note_departures(const core::Member& member);
   void warn(GuestId guest, const std::string& text) const;
   void settle(const core::Member& member);
   void watch_incoming(const core::Member& member);
@@ -83,7 +84,8 @@ class DiskCopies {
   std::set<disk_copy::CopyId> copies_;            // noted, or being created
   std::set<disk_copy::CopyId> settling_;          // those of them that are being kept or removed
   std::set<disk_copy::CopyId> failed_;            // whose removal has failed since the last round
-  std::map<GuestId, Generation> offers_;  // the last of this host's that `left_` was told of
+  std::map<GuestId, Generation> offers_;      // the last of this host's that `left_` was told of
+  std::map<GuestId, Generation> departures_;  // likewise
   std::map<GuestId, Stale> stale_;
   Confirmer confirmer_;
   Instant next_round_;

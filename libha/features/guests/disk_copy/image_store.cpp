@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "libha/base/proc/replace_file.hpp"
-#include "libha/features/guests/disk_copy/file_identity.hpp"
 #include "libha/features/guests/disk_copy/survey.hpp"
+#include "libha/features/guests/disks/file_identity.hpp"
 #include "libha/features/guests/needs/path_probe.hpp"
 
 namespace wardom::disk_copy {

@@ -6,7 +6,6 @@
 #include <array>
 #include <cctype>
 #include <cstdlib>
-#include <cstring>
 #include <filesystem>
 #include <map>
 #include <utility>
@@ -94,8 +93,7 @@ Disk disk_at(std::string source, Access access, bool qcow2) {
 
 void forget_numbers(Disk& disk) {
   std::erase_if(disk.keys, [&](const std::string& key) {
-    const bool is_node = key.starts_with("/dev/") && key.rfind('/') == std::strlen("/dev");
-    return key.starts_with(kInodePrefix) || (is_node && key != path_key(disk.source));
+    return key.starts_with(kInodePrefix) || (is_kernel_name(key) && key != path_key(disk.source));
   });
 }
 

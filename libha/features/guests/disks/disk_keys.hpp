@@ -11,6 +11,10 @@ namespace wardom::guestdisks {
 inline constexpr std::string_view kVolumePrefix = "volume:";
 // Keys by device and inode number hold on one host, and only until the next mount.
 inline constexpr std::string_view kInodePrefix = "inode:";
+// So do those from sysfs (block_identity.hpp).
+inline constexpr std::string_view kBlockPrefix = "inode:block ";
+// Before such a key of a device of which this one is a part. Two parts of a device do not overlap.
+inline constexpr std::string_view kWithinPrefix = "inode:block within ";
 
 // Without `//`, `.` and `..`.
 std::string path_key(const std::string& path);
@@ -23,6 +27,10 @@ std::string network_key(const std::string& protocol, const std::string& host,
 // With the keys that follow from the text alone, such as the LUN behind /dev/disk/by-path.
 Disk disk_at(std::string source, Access access, bool qcow2);
 
+// Such as /dev/sdb, which is another device on each host.
+inline bool is_kernel_name(std::string_view path) {
+  return path.substr(0, path.rfind('/')) == "/dev";
+}
 inline bool is_device(const Disk& disk) { return disk.source.starts_with("/dev/"); }
 
 // Removes the keys that hold only while this file or device exists: its inode, and a name such as

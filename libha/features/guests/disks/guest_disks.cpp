@@ -69,7 +69,7 @@ std::string cluster_of(const Disk& disk, const Clusters& clusters) {
 }
 
 bool same_disk(const Disk& a, const Disk& b, const Clusters& clusters) {
-  if (std::ranges::find_first_of(a.keys, b.keys) == a.keys.end()) return false;
+  if (!overlap(a, b)) return false;
   const auto first = cluster_of(a, clusters);
   const auto second = cluster_of(b, clusters);
   return first.empty() || second.empty() || first == second;
@@ -104,6 +104,19 @@ std::optional<GuestDisks> disks_of(std::string_view xml) {
     if (device.child("source").attribute("protocol"))
       add_source(device, access_of(device), guest.disks);
   return guest;
+}
+
+bool overlap(const Disk& a, const Disk& b) {
+  const bool by_sysfs = is_kernel_name(a.source) || !is_kernel_name(b.source);
+  const auto match = [&](std::string_view first, std::string_view second) {
+    if (!by_sysfs && first.starts_with(kBlockPrefix)) return false;
+    if (first.starts_with(kWithinPrefix))
+      first.remove_prefix(kWithinPrefix.size());
+    else if (second.starts_with(kWithinPrefix))
+      second.remove_prefix(kWithinPrefix.size());
+    return first == second;
+  };
+  return std::ranges::find_first_of(a.keys, b.keys, match) != a.keys.end();
 }
 
 bool is_written(const Disk& disk) {

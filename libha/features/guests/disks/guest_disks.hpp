@@ -24,7 +24,7 @@ struct Disk {
   std::string source;  // an absolute path as written, "volume:POOL/NAME", or a network disk's key
   Access access{Access::reads};
   bool qcow2{false};  // its header may name a backing image
-  // Every name by which it is known (disk_keys.hpp). Two disks with a common key are one.
+  // Every name by which it is known (disk_keys.hpp).
   std::vector<std::string> keys;
   friend bool operator==(const Disk&, const Disk&) = default;
 };
@@ -42,6 +42,9 @@ using Clusters = std::map<std::string, std::string>;
 // From a <domain>, or from libvirt's <domstatus> of a running one. nullopt: it is neither.
 std::optional<GuestDisks> disks_of(std::string_view xml);
 
+// By their keys they are one, or one is a part of the other. `b` may be a disk of another
+// host: if only its source is a kernel name, what this host's sysfs says of that does not count.
+bool overlap(const Disk& a, const Disk& b);
 bool is_written(const Disk& disk);
 bool writes_any(const GuestDisks& guest);
 

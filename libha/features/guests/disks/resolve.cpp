@@ -1,6 +1,7 @@
 #include "libha/features/guests/disks/resolve.hpp"
 
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -16,6 +17,7 @@
 
 #include "libha/base/proc/image_header.hpp"
 #include "libha/base/proc/process.hpp"
+#include "libha/features/guests/disks/block_identity.hpp"
 #include "libha/features/guests/disks/disk_keys.hpp"
 
 namespace wardom::guestdisks {
@@ -95,6 +97,10 @@ std::vector<Disk> chain_at(std::string path, bool qcow2) {
                       (S_ISBLK(file.st_mode)
                            ? std::to_string(file.st_rdev)
                            : std::to_string(file.st_dev) + ":" + std::to_string(file.st_ino)));
+    if (S_ISBLK(file.st_mode))
+      for (const auto& key : block_keys("/sys/dev/block/" + std::to_string(major(file.st_rdev)) +
+                                        ":" + std::to_string(minor(file.st_rdev))))
+        add_key(disk, key);
     chain.push_back(std::move(disk));
     const auto backing = qcow2 ? proc::read_backing_name(path).value_or("") : "";
     // "nbd:…", "json:{…}" and the like are no paths.

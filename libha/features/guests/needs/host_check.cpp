@@ -93,14 +93,17 @@ need::Needs needs_beyond_record(const GuestEntry& guest, const guestxml::Binding
   return all;
 }
 
+bool is_missed_in_silence(const std::string& need) {
+  return need.starts_with(need::kShared) || need.starts_with(need::kMounted) ||
+         need.starts_with(need::kState);
+}
+
 // A guest that Wardom recovers has run, and so has its state, unless a check has seen that there is
 // none yet: a TPM or UEFI that was added for the next boot.
 need::Needs needs_before_start(const GuestEntry& guest) {
   need::Needs vital;
   for (const auto& one : guest.needs)
-    if (one.starts_with(need::kShared) || one.starts_with(need::kMounted) ||
-        one.starts_with(need::kState))
-      vital.push_back(one);
+    if (is_missed_in_silence(one)) vital.push_back(one);
   const auto things = guestxml::host_local_things(guest.xml, {});
   if (guest.manager != Manager::wardom || !things) return vital;
   for (const auto& thing : things.value()) {
@@ -193,6 +196,18 @@ std::optional<std::string> start_refusal(const Site& site, const GuestEntry& gue
   HostLook host(site);
   for (const auto& one : needs_before_start(checked))
     if (host.lacks(one)) return "this host " + need::lack_text(one, guest.name);
+  return std::nullopt;
+}
+
+std::optional<std::string> lacking_state(const Site& site, const GuestEntry& guest) {
+  if (!is_checked(guest.needs, guest.xml)) return std::nullopt;
+  auto hurried = site;
+  hurried.timeout = std::chrono::milliseconds{1500};  // the hook waits 2 s
+  HostLook host(hurried);
+  for (const auto& one : guest.needs)
+    if (is_missed_in_silence(one) && host.lacks(one))
+      return "this host " + need::lack_text(one, guest.name) +
+             "; restore that, or run `wardomctl guest protect " + guest.name + "` to do without it";
   return std::nullopt;
 }
 

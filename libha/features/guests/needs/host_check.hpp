@@ -24,5 +24,8 @@ bool reads_xml(const GuestEntry& guest);
 // of what is missing. This looks for what it would take in silence: TPM state and NVRAM, which it
 // makes anew, local files in the place of shared ones, and another device at the same address.
 std::optional<std::string> start_refusal(const Site& site, const GuestEntry& guest, HostId self);
+// The same for `virsh start` of a guest that this host holds: by the state and the mounts that its
+// definition was seen to have. libvirt is not asked, since it waits for the answer.
+std::optional<std::string> lacking_state(const Site& site, const GuestEntry& guest);
 
 }  // namespace wardom::needs

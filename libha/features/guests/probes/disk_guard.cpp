@@ -14,6 +14,7 @@
 #include "libha/core/guests/start_problems.hpp"
 #include "libha/features/guests/disks/disk_keys.hpp"
 #include "libha/features/guests/disks/disk_list.hpp"
+#include "libha/features/guests/disks/disk_seniority.hpp"
 #include "libha/features/guests/disks/resolve.hpp"
 
 namespace wardom::daemon {
@@ -151,6 +152,8 @@ struct DiskGuard::Shared {
   DisksByGuest declared;        // as the recorded XML says
   DisksByGuest known;           // the list; from an earlier daemon until the volume is read
   std::set<GuestId> looked_at;  // as `declared` has them, and all their disks were found
+  std::set<GuestId> off;
+  guestdisks::DiskSeniority seniority;
   std::optional<std::string> written;
   guestdisks::Clusters clusters;
   std::string trouble;
@@ -158,7 +161,9 @@ struct DiskGuard::Shared {
 };
 
 void DiskGuard::Shared::store() {
-  auto text = guestdisks::encode_disk_list(listed(known));
+  auto guests = listed(known);
+  seniority.note(guests);
+  auto text = guestdisks::encode_disk_list(seniority.applied(std::move(guests), off));
   if (text == written && trouble.empty()) return;
   const auto stored = proc::replace_file(list_path, text);
   trouble = stored ? "" : stored.error().message;
@@ -251,6 +256,7 @@ DiskGuard::DiskGuard(std::string list_path, std::string status_dir)
   const auto earlier = guestdisks::decode_disk_list(proc::read_file(list_path).value_or(""));
   for (const auto& guest : earlier.value_or(std::vector<GuestDisks>{}))
     shared_->known[guest.guest] = guest;
+  shared_->seniority.note(listed(shared_->known));
   shared_->clusters = guestdisks::decode_clusters(
       proc::read_file(list_path + guestdisks::kClusterListSuffix).value_or(""));
   shared_->list_path = std::move(list_path);
@@ -269,7 +275,9 @@ void DiskGuard::look(const core::Member& member) {
   if (!member.ready() || (revision_ == member.board_revision() && trouble().empty())) return;
   if (member.reads_all()) revision_ = member.board_revision();
   DisksByGuest declared;
+  std::set<GuestId> off;
   for (const auto& view : member.guests()) {
+    if (view.entry.wanted == Wanted::stopped && !view.entry.parting) off.insert(view.entry.guest);
     auto& [hash, guest] = parsed_[view.entry.guest];
     if (const auto now = std::hash<std::string>{}(view.entry.xml); std::exchange(hash, now) != now)
       guest = guestdisks::disks_of(view.entry.xml).value_or(GuestDisks{});
@@ -281,7 +289,9 @@ void DiskGuard::look(const core::Member& member) {
   auto& known = shared_->known;
   const auto gone = [&](const auto& one) { return !declared.contains(one.first); };
   const bool shrunk = member.reads_all() && std::erase_if(known, gone) > 0;
-  if (!shrunk && declared == shared_->declared && shared_->written && shared_->trouble.empty())
+  shared_->off.swap(off);
+  if (!shrunk && off == shared_->off && declared == shared_->declared && shared_->written &&
+      shared_->trouble.empty())
     return;
   for (const auto& [id, guest] : declared) {
     const auto before = shared_->declared.find(id);

@@ -6,6 +6,7 @@
 #include "libha/adapters/nfs/own_clients.hpp"
 #include "libha/base/proc/process.hpp"
 #include "libha/features/guests/needs/ceph_facts.hpp"
+#include "libha/features/guests/needs/host_check.hpp"
 #include "libha/features/guests/needs/kernel_facts.hpp"
 #include "libha/features/guests/probes/need_problems.hpp"
 
@@ -23,7 +24,8 @@ needs::Site site_of(const Config& config, const std::string& libvirt_uri) {
 GuestNeeds::GuestNeeds(boost::asio::io_context& io, const Config& config, HostId self,
                        const std::string& libvirt_uri, const std::filesystem::path& state_dir,
                        Outputs outputs)
-    : site_(site_of(config, libvirt_uri)),
+    : io_(io),
+      site_(site_of(config, libvirt_uri)),
       outputs_(std::move(outputs)),
       sight_(site_),
       guard_(site_, config, self,
@@ -35,9 +37,20 @@ GuestNeeds::GuestNeeds(boost::asio::io_context& io, const Config& config, HostId
       audit_(inspections_, self,
              {[this](core::GuestDefinition checked) { outputs_.submit(std::move(checked)); },
               outputs_.tell}),
-      disk_copies_(io, site_, state_dir / "disk-copies", self, {outputs_.submit, outputs_.tell}),
+      disk_copies_(io, site_, state_dir / disk_copy::kNotesFolder, self,
+                   {outputs_.submit, outputs_.tell}),
       releases_nfs_locks_(config.guests.release_nfs_locks),
       storage_address_(config.find_host(self)->storage) {}
+
+void GuestNeeds::check_start(const GuestEntry& held,
+                             std::function<void(std::optional<std::string>)> then) {
+  if (!start_checks_) start_checks_.emplace(2);
+  boost::asio::post(*start_checks_, [this, held, then = std::move(then)] {
+    auto no = disk_copies_.start_refusal(held.guest, held.xml);
+    if (!no) no = needs::lacking_state(site_, held);
+    boost::asio::post(io_, [then, no] { then(no); });
+  });
+}
 
 void GuestNeeds::every_second(const core::Member& member, const Geometry& geometry, Instant now) {
   if (auto access = ceph_.every_second(geometry, now)) {

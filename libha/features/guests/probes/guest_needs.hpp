@@ -39,6 +39,8 @@ class GuestNeeds {
     if (auto no = disk_copies_.start_refusal(guest, xml)) return no;
     return guard_.refusal(guest, xml);
   }
+  // The same for a person's start of a held guest. `then` is called on the loop's thread.
+  void check_start(const GuestEntry& held, std::function<void(std::optional<std::string>)> then);
   std::vector<std::string> missing() const { return sight_.missing(); }
   const needs::Site& site() const { return site_; }
   Inspections& inspections() { return inspections_; }
@@ -49,6 +51,7 @@ class GuestNeeds {
   void tell_offers();
   void report_nfs_clients();
 
+  boost::asio::io_context& io_;
   const needs::Site site_;
   Outputs outputs_;
   NeedSight sight_;
@@ -67,6 +70,7 @@ class GuestNeeds {
   std::optional<std::vector<std::string>> libvirt_offers_;
   std::vector<std::string> store_offers_;
   std::vector<std::string> told_offers_;
+  std::optional<boost::asio::thread_pool> start_checks_;  // the last: its work uses what is above
 };
 
 }  // namespace wardom::daemon

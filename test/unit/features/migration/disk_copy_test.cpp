@@ -14,9 +14,9 @@
 #include "libha/adapters/libvirt/migration_overrides.hpp"
 #include "libha/adapters/libvirt/migration_plan.hpp"
 #include "libha/features/guests/disk_copy/image_store.hpp"
-#include "libha/features/guests/disk_copy/left_images.hpp"
 #include "libha/features/guests/disk_copy/survey.hpp"
 #include "libha/features/guests/disk_copy/volumes.hpp"
+#include "libha/features/guests/disks/left_images.hpp"
 
 namespace wardom::disk_copy {
 namespace {

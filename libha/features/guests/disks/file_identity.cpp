@@ -1,4 +1,4 @@
-#include "libha/features/guests/disk_copy/file_identity.hpp"
+#include "libha/features/guests/disks/file_identity.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <system_error>
+#include <vector>
 
 namespace wardom::disk_copy {
 namespace {
@@ -24,11 +25,24 @@ std::string inode_at(const struct statx& file, const statx_timestamp& time) {
          std::to_string(time.tv_nsec);
 }
 
+// It has the inode's generation.
+std::string handle_of(const std::string& path) {
+  std::vector<file_handle> room(1 + MAX_HANDLE_SZ / sizeof(file_handle));
+  room.front().handle_bytes = MAX_HANDLE_SZ;
+  int mount = 0;
+  if (::name_to_handle_at(AT_FDCWD, path.c_str(), room.data(), &mount, 0) != 0) return {};
+  std::string text = "handle";
+  const unsigned char* bytes = room.front().f_handle;
+  for (unsigned at = 0; at < room.front().handle_bytes; ++at)
+    text += ":" + std::to_string(bytes[at]);
+  return text;
+}
+
 }  // namespace
 
 std::string identity_of(const std::string& path) {
   const auto file = status_of(path, AT_SYMLINK_NOFOLLOW);
-  return file && file->stx_btime.tv_sec != 0 ? inode_at(*file, file->stx_btime) : "";
+  return file && file->stx_btime.tv_sec != 0 ? inode_at(*file, file->stx_btime) : handle_of(path);
 }
 
 std::string version_of(const std::string& path) {

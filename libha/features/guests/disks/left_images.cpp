@@ -1,4 +1,4 @@
-#include "libha/features/guests/disk_copy/left_images.hpp"
+#include "libha/features/guests/disks/left_images.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "libha/base/proc/replace_file.hpp"
-#include "libha/features/guests/disk_copy/file_identity.hpp"
+#include "libha/features/guests/disks/file_identity.hpp"
 
 namespace wardom::disk_copy {
 namespace {
@@ -84,6 +84,17 @@ std::vector<std::string> LeftImages::stale(GuestId guest, Generation held_by) co
     if (file.version == version) paths.push_back(file.path);
   }
   if (files != noted && !write_left_files(note_of(guest), files)) return {};
+  return paths;
+}
+
+std::vector<std::string> LeftImages::all_stale() const {
+  std::vector<std::string> paths;
+  std::error_code failed;
+  for (std::filesystem::directory_iterator at(notes_, failed), end; !failed && at != end;
+       at.increment(failed))
+    if (at->path().extension() == ".left")
+      for (const auto& file : read_left_files(at->path()))
+        if (file.version == version_of(file.path)) paths.push_back(file.path);
   return paths;
 }
 

@@ -13,6 +13,9 @@
 
 namespace wardom::disk_copy {
 
+// Below wardomd's state folder.
+inline constexpr const char* kNotesFolder = "disk-copies";
+
 class LeftImages {
  public:
   explicit LeftImages(std::filesystem::path notes) : notes_(std::move(notes)) {}
@@ -22,6 +25,8 @@ class LeftImages {
   // Once the guest has left: the files noted for that generation that are still the same, and were
   // not written since the first call. Forgets those that were removed.
   std::vector<std::string> stale(GuestId guest, Generation held_by) const;
+  // What stale() has found of any guest, and nobody has written since. By any process.
+  std::vector<std::string> all_stale() const;
   // Error: a mount may hide a stale copy, which could later take the place of a new one.
   Result<void> check_return(GuestId guest, const std::vector<DiskImage>& images) const;
 

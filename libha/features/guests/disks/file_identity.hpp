@@ -1,4 +1,4 @@
-// Inside this layer: what tells a file from any other that has had or will have its path. Each text
+// What tells a file from any other that has had or will have its path. Each text
 // is one word, and empty if there is no such file. Blocks.
 #pragma once
 
@@ -6,7 +6,7 @@
 
 namespace wardom::disk_copy {
 
-// Inode and birth time. Also empty if the file system has no birth times.
+// Inode and birth time, or without birth times its file handle. Also empty if there is neither.
 std::string identity_of(const std::string& path);
 // Changes with every write.
 std::string version_of(const std::string& path);
