@@ -52,8 +52,9 @@ class Readiness(unittest.TestCase):
         return json.loads(done.stdout)
 
     def test_the_units_wait_for_it(self):
-        for unit in ("wardom-keeper.service", "wardomd.service"):
-            self.assertLessEqual({"Type=notify", "NotifyAccess=main"},
+        # The keeper is a child of its unit's main process.
+        for unit, senders in (("wardom-keeper.service", "all"), ("wardomd.service", "main")):
+            self.assertLessEqual({"Type=notify", f"NotifyAccess={senders}"},
                                  set((UNITS / unit).read_text().splitlines()))
 
     def test_status_answers_at_once(self):
