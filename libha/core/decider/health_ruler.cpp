@@ -27,6 +27,7 @@ void HealthRuler::on_takeover() {
 
 void HealthRuler::tick(bool written_anyway, bool inquires, Turn& turn) {
   const auto now = turn.now.at;
+  if (std::exchange(seen_revision_, cell_.revision()) != cell_.revision()) changed_at_ = now;
   const auto& before = cell_.wanted().health;
   const bool concerned =
       policy_.mode == HealthMode::act || before != HealthRuling{} ||
@@ -41,7 +42,8 @@ void HealthRuler::tick(bool written_anyway, bool inquires, Turn& turn) {
   auto ruling = policy_.mode == HealthMode::off ? HealthRuling{} : rule(recovering, check, now);
   if (ruling == before && !check.put_off) return deferred_since_.reset();
   deferred_since_ = deferred_since_.value_or(now);
-  const bool defers = (recovering || inquires) && !overdue;
+  const bool defers =
+      overdue ? recovering && now - changed_at_ < kRulingDeferredAtMost : recovering || inquires;
   if (ruling == before || (defers && !written_anyway)) return;
   deferred_since_.reset();
   tell(ruling, turn);

@@ -54,6 +54,8 @@ class HealthRuler {
   const HealthPolicy policy_;
   CauseCorrelator correlator_;
   std::optional<Instant> deferred_since_;
+  std::uint64_t seen_revision_{0};
+  Instant changed_at_;  // of the decision: a recovery that still advances is not held up
   std::map<HostId, Instant> lacked_room_;
 };
 
