@@ -19,6 +19,12 @@ def schema_of(programs: str) -> dict:
     return json.loads(subprocess.check_output([Path(programs, "wardomctl"), "schema"]))
 
 
+@functools.cache
+def predates_schema(programs: str) -> bool:
+    """Such a release is run to show that a test fails without the fix."""
+    return b"schema" not in subprocess.check_output([Path(programs, "wardomctl"), "--help"])
+
+
 def command_of(schema: dict, argv: Sequence[str]) -> str | None:
     words = argv[3:] if argv[1] == "--socket" else argv[1:]
     named = (" ".join(words[:count]) for count in (3, 2, 1))
@@ -34,6 +40,8 @@ class AnswerCheck:
 
     def take(self, programs: str, argv: Sequence[str], printed: str) -> None:
         if not programs or not printed or "wardomctl" not in argv or "--json" not in argv:
+            return
+        if predates_schema(programs):
             return
         schema = schema_of(programs)
         command = command_of(schema, argv[argv.index("wardomctl"):])
