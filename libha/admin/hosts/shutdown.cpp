@@ -2,12 +2,15 @@
 
 #include <algorithm>
 #include <boost/outcome/try.hpp>
+#include <csignal>
 #include <map>
 #include <optional>
 #include <set>
 #include <thread>
+#include <tuple>
 #include <utility>
 
+#include "libha/admin/remote/failure.hpp"
 #include "libha/api/rules.hpp"
 #include "libha/control/client/client.hpp"
 
@@ -187,18 +190,35 @@ std::vector<const HostConfig*> hosts_that_run(const LocalDomain& domain) {
   return hosts;
 }
 
+// The connection to a host that obeys may end before the command does.
+Result<void> power_off_one(LocalDomain& domain, const HostConfig& host) {
+  const auto target = domain.remote(host);
+  BOOST_OUTCOME_TRY(domain.ssh().run(target, {{"true"}}));
+  const auto ran = domain.ssh().run(target, {{"systemctl", "poweroff"}});
+  constexpr int kFirstSignalCode = 128;
+  if (!ran) {
+    const auto state = domain.ssh().run(target, {{"systemctl", "is-system-running"}});
+    if (state ? state.value().out.starts_with("stopping") : !domain.ssh().run(target, {{"true"}}))
+      return success();
+  } else if (ran.value().code == 0 || ran.value().code > kFirstSignalCode) {
+    return success();
+  }
+  return failure(host.name + " stays on: `systemctl poweroff` failed (" +
+                 (ran ? remote::last_words(ran.value().err) : ran.error().message) +
+                 "); power it off by hand");
+}
+
+// The last of `hosts` is this one.
 void power_off(LocalDomain& domain, const std::vector<const HostConfig*>& hosts,
                std::vector<std::string>& errors) {
-  // In the background, since the connection would end before the command does.
-  const remote::Command command{
-      {"sh", "-c", "(sleep 1; systemctl poweroff) </dev/null >/dev/null 2>&1 &"}};
-  std::vector<remote::Host> others;
-  for (const auto* host : hosts)
-    if (host != &domain.self()) others.push_back(domain.remote(*host));
-  for (const auto& ran : domain.ssh().run_on(others, command))
-    if (!ran) errors.push_back(ran.error().message);
-  if (const auto ran = domain.ssh().run(domain.remote(domain.self()), command); !ran)
-    errors.push_back(ran.error().message);
+  std::vector<Result<void>> results(hosts.size(), success());
+  domain.ssh().for_each(hosts.size() - 1,
+                        [&](std::size_t at) { results[at] = power_off_one(domain, *hosts[at]); });
+  // So that the result is still printed.
+  for (const int signal : {SIGTERM, SIGHUP}) std::ignore = std::signal(signal, SIG_IGN);
+  results.back() = power_off_one(domain, *hosts.back());
+  for (const auto& one : results)
+    if (!one) errors.push_back(one.error().message);
 }
 
 }  // namespace
