@@ -5,7 +5,7 @@ file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR} ${root}/agents/keeper SYMBOLIC)
 
 add_library(keeper_parts STATIC
   cell_reads.cpp change_watch.cpp daemon_server.cpp daemon_service.cpp daemon_watch.cpp drain.cpp
-  feeder.cpp guest_files.cpp
+  feeder.cpp guest_files.cpp hold_history.cpp standing_slots.cpp
   guest_killer.cpp guest_register.cpp hold_expiry.cpp hold_watch.cpp identity.cpp idle_check.cpp
   idle_lease.cpp join.cpp joined_volume.cpp join_attempts.cpp keeper.cpp launcher.cpp lease.cpp
   options.cpp orphaned_change.cpp own_cells.cpp peer_process.cpp rollback_guard.cpp run_lock.cpp

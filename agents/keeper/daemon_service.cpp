@@ -79,7 +79,8 @@ void DaemonService::tell_heartbeat(Sequence acknowledged, Instant submitted, Loc
   const auto session = server_.session();
   if (!session) return;
   const auto submitted_ns = static_cast<std::uint64_t>(submitted.since_boot.count());
-  server_.send(*session, wire::HeartbeatMessage{acknowledged, submitted_ns, votes});
+  server_.send(*session, wire::HeartbeatMessage{acknowledged, submitted_ns,
+                                                vote_.still_stated(votes, submitted)});
   tell_rights(*session);
 }
 
@@ -94,7 +95,7 @@ void DaemonService::tell_troubles(Session session) {
 }
 
 void DaemonService::recall(const Joined& joined, const Identity& identity) {
-  if (!votes_under_) votes_under_ = votes_found(joined.slot, identity.boot_id);
+  vote_.recall(votes_found(joined.slot, identity.boot_id));
   if (!daemon_levels_) daemon_levels_ = speaks_found(joined.slot, identity.machine_id);
   if (const auto own = own_slot_found(joined); !own) {
     unasked_.clear();
@@ -109,6 +110,7 @@ void DaemonService::on_joined() {
 }
 
 void DaemonService::watch(Instant now) {
+  vote_.tick(connected(), now);
   if (grants_only_ && writes_settled() && !actions_.refusal())
     drop("earlier writes have ended: the volume is served anew");
   watch_.tick(now, 4 * cells_.volume()->timeout, writes_settled());
@@ -122,7 +124,7 @@ void DaemonService::publish(Slot& slot) const {
   slot.daemon_epoch = life().epoch();
   slot.start_listed = guests_.start_open_before(life().epoch());
   slot.daemon_progress = view_.progress;
-  slot.votes_under = votes_under_.value_or(LockVersion{});
+  slot.votes_under = vote_.under();
   slot.sees_mgmt = view_.sees_mgmt;
   slot.sees_storage = view_.sees_storage;
   slot.sees_disk = view_.sees_disk;
@@ -208,7 +210,7 @@ void DaemonService::take_published(const wire::PublishRequest& request) {
   watch_.published(request.progress, raw_now());
   view_ = request;
   unasked_ = view_.unasked;
-  if (view_.votes_under) votes_under_ = view_.votes_under;
+  vote_.on_published(view_.votes_under, std::chrono::milliseconds{view_.vote_lasts_ms});
   daemon_levels_ = view_.speaks;
   if (view_.majority.directory != 0) majority_ = view_.majority;  // else it does not know yet
   // There may be no volume now: it is being opened anew.

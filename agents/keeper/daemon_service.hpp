@@ -15,6 +15,7 @@
 #include "agents/keeper/idle_lease.hpp"
 #include "agents/keeper/lease.hpp"
 #include "agents/keeper/own_cells.hpp"
+#include "libha/core/lease/vote_statement.hpp"
 
 namespace wardom::keeper {
 
@@ -112,8 +113,7 @@ class DaemonService {
   MajorityTerms majority_;
   std::vector<HostId> unasked_;
   std::optional<Levels> daemon_levels_;
-  // What the slot states of the quorum device's vote; none: the volume was not joined yet.
-  std::optional<LockVersion> votes_under_;
+  VoteStatement vote_;
 };
 
 }  // namespace wardom::keeper

@@ -8,6 +8,8 @@
 #include "agents/keeper/lease.hpp"
 #include "agents/keeper/log.hpp"
 #include "agents/keeper/orphaned_change.hpp"
+#include "agents/keeper/standing_slots.hpp"
+#include "libha/adapters/volume/disk/cell_copies.hpp"
 #include "libha/core/base/machine_guid.hpp"
 #include "libha/core/base/timing.hpp"
 #include "libha/adapters/volume/disk/planned_hold.hpp"
@@ -139,6 +141,11 @@ class Joiner {
                        wire::to_text(found.state) +
                        "; this host cannot join until it can be read (see `wardomctl volume "
                        "check`)"};
+    if (joined.path == options_.volume_path && has_used_a_copy(found))
+      return JoinLater{joined.path +
+                       ": other hosts have used it while this one used a copy, whose records must "
+                       "not get into it; reboot this host. If it was only rolled back, remove " +
+                       StandingSlots(options_.run_dir).path()};
     auto result = settle(std::move(joined), found);
     // All that took its time: what was read of the volume's use at first may be long past.
     if (std::holds_alternative<Joined>(result))
@@ -181,6 +188,13 @@ class Joiner {
       joined.volume = std::make_shared<disk::VolumeFile>(std::move(opened).value());
       return std::nullopt;
     }
+  }
+  bool has_used_a_copy(const SlotFound& found) const {
+    if (found.twin_lost || !StandingSlots(options_.run_dir).were_written_in(*volume_)) return false;
+    const disk::CellCopies copies(options_.run_dir);
+    const auto last = copies.mark(wire::slot_cell(options_.self));
+    return copies.geometry() && copies.geometry()->volume_uuid == volume_->geometry().volume_uuid &&
+           (found.sequence < last.sequence || found.incarnation.number < last.incarnation.number);
   }
   // If an earlier boot of this machine began the change, its command has ended.
   void end_own_change(const disk::VolumeFile& volume) const {

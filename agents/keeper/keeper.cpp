@@ -273,6 +273,7 @@ void Keeper::beat(Instant now) {
   slot.follows_own_boot = r.follows_own_boot;
   slot.resets = r.resets;
   slot.changed = changes_.changed();
+  slot.lost_holds = rollback_.lost_holds();
   slot.host_name = options_.host_name;
   const auto submitted = raw_now();
   slot.raw_ns = static_cast<std::uint64_t>(submitted.since_boot.count());
@@ -550,6 +551,7 @@ std::string Keeper::why_no_volume() const {
 
 std::vector<wire::KeeperTrouble> Keeper::troubles() const {
   auto found = lease_.troubles();
+  if (!running_) found.push_back({why_no_volume(), ""});
   for (auto& trouble : rollback_.troubles(raw_now())) found.push_back(std::move(trouble));
   setup_.add_to(found, running_.get());
   if (auto guests = daemon_.guests().for_operator()) found.push_back(std::move(*guests));

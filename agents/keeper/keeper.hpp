@@ -98,7 +98,7 @@ class Keeper {
   disk::Lane reads_{"read", 3, kMaxReads};
   Lease lease_{options_, identity_.boot_id, completions_};
   SetupTroubles setup_{options_, identity_.boot_id};
-  RollbackGuard rollback_{options_.run_dir, options_.self, options_.domain};
+  RollbackGuard rollback_{options_};
   OwnCells cells_{options_, completions_, reads_, rollback_};
   DaemonService daemon_{options_, identity_.boot_id,
                         {lease_, cells_, reads_, completions_, rollback_}, daemon_actions()};

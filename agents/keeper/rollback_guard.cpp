@@ -1,6 +1,7 @@
 #include "agents/keeper/rollback_guard.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <utility>
 
 #include "libha/core/model/no_lease.hpp"
@@ -27,6 +28,15 @@ std::string cell_name(const Geometry& geometry, const Cell& cell) {
 
 }  // namespace
 
+RollbackGuard::RollbackGuard(const Options& options)
+    : copies_(options.run_dir),
+      slots_(options.run_dir + "/cells/rollback"),
+      holds_(std::filesystem::path(options.measurement)
+                 .replace_filename("holds-" + std::to_string(options.self.value))),
+      standing_(options.run_dir),
+      self_(options.self),
+      domain_(options.domain) {}
+
 std::map<Cell, Sequence> RollbackGuard::on_join(const Geometry& geometry, const std::string& path,
                                                 const disk::CellExtents& slot,
                                                 std::map<Cell, Sequence> used, Instant now) {
@@ -47,7 +57,8 @@ std::map<Cell, Sequence> RollbackGuard::on_join(const Geometry& geometry, const 
   checks_all_ = true;
   next_check_ = now;
   wiped_ = false;
-  held_ = {};
+  holds_.on_join(geometry, path);
+  standing_.begin(geometry);
   const auto choice = wire::choose(slot.twins[0], slot.twins[1]);
   const auto found = choice.twin ? slot.twins[choice.twin->value].head.sequence : Sequence{};
   if (!moved && !choice.twin_damaged && found < copies_.mark(wire::slot_cell(self_)).sequence)
@@ -84,16 +95,9 @@ void RollbackGuard::on_superblocks(bool found, Instant now) {
   next_check_ = now;
 }
 
-// Under a hold nothing is written but slots, and heartbeats cover up the loss of those. A hold that
-// is ended raises the superblock's sequence; one that is rolled back lowers it.
 void RollbackGuard::on_use(VolumeUse use, Sequence sequence, Instant issued, Instant now) {
-  if (use == VolumeUse::held && sequence > held_) {
-    held_ = sequence;
-    held_seen_ = now;
-  } else if (sequence < held_ && issued > held_seen_) {
-    held_ = {};
-    suspect_all(now);
-  }
+  if (holds_.on_use(use, sequence, issued, now)) suspect_all(now);
+  holds_.flush();
 }
 
 void RollbackGuard::suspect_all(Instant now) {
@@ -103,6 +107,7 @@ void RollbackGuard::suspect_all(Instant now) {
   log(Severity::error,
       "the state volume has lost acknowledged writes: it was rolled back or wiped");
   slots_.begin(now);
+  standing_.begin(geometry_);
   checks_all_ = true;
   next_check_ = now;
 }
@@ -116,6 +121,9 @@ std::vector<disk::WriteMark> RollbackGuard::marks(const std::vector<Cell>& cells
 
 void RollbackGuard::screen(wire::CellView& view, const disk::WriteMark& known, Instant now) {
   const bool valid = view.state == wire::ExtentState::valid;
+  if (view.cell.region == Region::slot && !is_own(view.cell) && !wiped_ &&
+      (valid || view.state == wire::ExtentState::empty))
+    standing_.on_read(view, now);
   const bool overwritten =
       was_wiped_ && known.sequence != Sequence{} &&
       (view.state == wire::ExtentState::damaged || view.state == wire::ExtentState::foreign);
@@ -161,7 +169,8 @@ void RollbackGuard::screen_slot(wire::CellView& view, Instant now) {
     else
       left_.erase(view.cell);
   }
-  if (!slots_.suspect(view.cell.index, view.sequence)) return;
+  const bool before_a_hold = holds_.suspect(view.cell.index, slot.value(), view.sequence);
+  if (!slots_.suspect(view.cell.index, view.sequence) && !before_a_hold) return;
   if (!in_planned_hold(slot.value())) publish_no_lease(slot.value(), NoLease::unspecified);
   view.payload = wire::encode_slot(slot.value(), view.level);
 }

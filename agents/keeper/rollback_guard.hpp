@@ -9,7 +9,10 @@
 #include <string>
 #include <vector>
 
+#include "agents/keeper/hold_history.hpp"
 #include "agents/keeper/log.hpp"
+#include "agents/keeper/options.hpp"
+#include "agents/keeper/standing_slots.hpp"
 #include "agents/keeper/suspect_slots.hpp"
 #include "libha/adapters/volume/disk/cell_copies.hpp"
 #include "libha/adapters/volume/disk/cell_reader.hpp"
@@ -18,8 +21,7 @@ namespace wardom::keeper {
 
 class RollbackGuard {
  public:
-  RollbackGuard(const std::string& run_dir, HostId self, DomainId domain)
-      : copies_(run_dir), slots_(run_dir + "/cells/rollback"), self_(self), domain_(domain) {}
+  explicit RollbackGuard(const Options& options);
 
   // The volume is opened at `path`, and the own slot is as found. Returns `used`, raised to the
   // sequences that earlier keepers of this boot have used.
@@ -34,6 +36,7 @@ class RollbackGuard {
   void on_superblocks(bool found, Instant now);
   // The first superblock, by a read that was issued at `issued`.
   void on_use(VolumeUse use, Sequence sequence, Instant issued, Instant now);
+  std::uint32_t lost_holds() const { return holds_.lost_holds(); }
 
   // To be taken when a read of these cells is issued, and given to screen() with its answer.
   std::vector<disk::WriteMark> marks(const std::vector<Cell>& cells) const;
@@ -56,6 +59,8 @@ class RollbackGuard {
 
   disk::CellCopies copies_;
   SuspectSlots slots_;
+  HoldHistory holds_;
+  StandingSlots standing_;
   HostId self_;
   DomainId domain_;
   Geometry geometry_;
@@ -65,9 +70,6 @@ class RollbackGuard {
   Instant next_check_{};
   std::map<Cell, Instant> lost_;  // since when
   std::set<Cell> rewrites_;
-  // The newest superblock that said "held", and when it was first seen.
-  Sequence held_;
-  Instant held_seen_{};
   bool wiped_{false};
   bool was_wiped_{false};
   std::set<Cell> left_;  // slots whose copy says so

@@ -8,13 +8,13 @@
 #include <vector>
 
 #include "disk_lookup.hpp"
-#include "libha/adapters/libvirt/guestxml/guest_xml.hpp"
 #include "libha/base/proc/mounts.hpp"
 #include "libha/base/proc/process.hpp"
 #include "libha/features/guests/disks/disk_keys.hpp"
 #include "libha/features/guests/disks/disk_list.hpp"
 #include "libha/features/guests/disks/left_images.hpp"
 #include "libha/features/guests/disks/resolve.hpp"
+#include "libha/features/guests/disks/shared_images.hpp"
 
 namespace wardom::hook {
 namespace {
@@ -55,14 +55,17 @@ std::optional<std::string> resolved_conflict(const GuestDisks& guest, std::vecto
   return guestdisks::conflict(first.front(), all, clusters);
 }
 
-std::optional<std::string> conflict_by_child(const GuestDisks& guest,
-                                             const std::vector<GuestDisks>& owners,
-                                             const guestdisks::Clusters& clusters,
-                                             std::chrono::milliseconds timeout) {
-  const auto find = [&] { return resolved_conflict(guest, owners, clusters, timeout); };
-  const auto found = look_up_in_child([&] { return find().value_or(""); }, timeout);
-  if (found.hangs || found.text == "") return std::nullopt;
-  return found.text ? found.text : find();  // better to hang than to let a second writer pass
+// Empty where the child hangs. If it dies, it is better to hang here than to let a start pass.
+std::string surely_looked_up(const std::function<std::string()>& find,
+                             std::chrono::milliseconds timeout) {
+  const auto found = look_up_in_child(find, timeout);
+  if (found.hangs) return {};
+  return found.text ? *found.text : find();
+}
+
+guestdisks::Clusters read_clusters(const std::string& list_path) {
+  return guestdisks::decode_clusters(
+      proc::read_file(list_path + guestdisks::kClusterListSuffix).value_or(""));
 }
 
 // The first image that the guest uses of those that a migration has left behind; empty: none.
@@ -81,26 +84,18 @@ std::string stale_image(const GuestDisks& guest, const std::filesystem::path& no
           return stale.source;
     return {};
   };
-  return look_up_in_child(find, timeout).text.value_or("");
+  return surely_looked_up(find, timeout);
 }
 
-// Resolved keys name the disk by each of its paths, or as a network disk.
-bool is_shared(const guestdisks::Disk& disk, const proc::Mounts& mounts,
-               const std::vector<std::string>& declared) {
-  const auto is_path = [](const std::string& key) { return key.starts_with('/'); };
-  return std::ranges::none_of(disk.keys, is_path) ||
-         std::ranges::any_of(disk.keys, [&](const std::string& key) {
-           if (is_path(key)) return guestxml::is_below(key, declared) || mounts.of(key).is_shared();
-           return !key.starts_with(guestdisks::kInodePrefix) &&
-                  !key.starts_with(guestdisks::kVolumePrefix);
-         });
+proc::Mounts own_mounts() {
+  return proc::Mounts(proc::read_file("/proc/self/mountinfo").value_or(""));
 }
 
 // Empty: none.
 std::string first_shared(const GuestDisks& guest, const std::vector<std::string>& declared) {
-  const proc::Mounts mounts(proc::read_file("/proc/self/mountinfo").value_or(""));
+  const guestdisks::SharedStorage storage{own_mounts(), declared};
   for (const auto& disk : guest.disks)
-    if (guestdisks::is_written(disk) && is_shared(disk, mounts, declared)) return disk.source;
+    if (guestdisks::is_written(disk) && is_shared(disk, storage)) return disk.source;
   return {};
 }
 
@@ -120,6 +115,17 @@ std::optional<std::string> shared_disk(std::string_view xml,
   return disk.empty() ? std::nullopt : std::optional(disk);
 }
 
+ImageIds images_of(const std::string& list_path, std::string_view xml,
+                   const std::vector<std::string>& declared) {
+  auto guest = guestdisks::disks_of(xml);
+  if (!guest || !guestdisks::writes_any(*guest)) return {};
+  const auto find = [&] {
+    guestdisks::resolve(std::span(&*guest, 1), kDiskLookupTimeout);
+    return guestdisks::image_ids(*guest, {own_mounts(), declared, read_clusters(list_path)}).text();
+  };
+  return ImageIds::parse(surely_looked_up(find, kDiskLookupTimeout));
+}
+
 std::optional<std::string> disk_refusal(const std::string& list_path, std::string_view xml,
                                         std::chrono::milliseconds timeout) {
   const auto guest = guestdisks::disks_of(xml);
@@ -137,14 +143,16 @@ std::optional<std::string> disk_refusal(const std::string& list_path, std::strin
       return "Wardom refuses guest " + guest->name + ": " + stale +
              " is out of date, since a migration has copied it to another host. Start the guest "
              "there, and delete this file; to use the old data all the same, run 'touch' on it";
-  const auto clusters = guestdisks::decode_clusters(
-      proc::read_file(list_path + guestdisks::kClusterListSuffix).value_or(""));
-  auto found = guestdisks::conflict(*guest, *owners, clusters);
-  if (!found && !owners->empty()) found = conflict_by_child(*guest, *owners, clusters, timeout);
-  if (!found) return std::nullopt;
+  const auto clusters = read_clusters(list_path);
+  auto found = guestdisks::conflict(*guest, *owners, clusters).value_or("");
+  if (found.empty() && !owners->empty())
+    found = surely_looked_up(
+        [&] { return resolved_conflict(*guest, *owners, clusters, timeout).value_or(""); },
+        timeout);
+  if (found.empty()) return std::nullopt;
   const bool on_ceph = std::ranges::any_of(
       guest->disks, [](const guestdisks::Disk& disk) { return disk.source.starts_with("rbd:"); });
-  return "Wardom refuses guest " + guest->name + ": it would write " + *found +
+  return "Wardom refuses guest " + guest->name + ": it would write " + found +
          ", which may be running on any host. Give it a disk of its own, or make this one "
          "<readonly/>; if both are meant to write it, declare it <shareable/> in both" +
          (on_ceph ? ". If it is in another Ceph cluster, `wardomctl guest check " + guest->name +

@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "libha/core/model/image_ids.hpp"
+
 namespace wardom::hook {
 
 // For looking at the disks themselves. What has not answered by then is compared by name.
@@ -22,5 +24,8 @@ std::optional<std::string> disk_refusal(const std::string& list_path, std::strin
 // `declared`: guests.shared_paths. Forks as well.
 std::optional<std::string> shared_disk(std::string_view xml,
                                        const std::vector<std::string>& declared);
+// Forks as well.
+ImageIds images_of(const std::string& list_path, std::string_view xml,
+                   const std::vector<std::string>& declared);
 
 }  // namespace wardom::hook

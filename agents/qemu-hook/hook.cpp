@@ -76,6 +76,8 @@ class FlatJson {
           reply.other_domains = flag;
         } else if (key == "error" && is_text) {
           reply.error = text;
+        } else if (key == "images" && is_text) {
+          reply.images = text;
         }
       } while (eat(','));
       if (!eat('}')) return std::nullopt;
@@ -297,7 +299,7 @@ bool is_listed(std::string_view list, const Guest& guest, std::string_view xml) 
 }
 
 std::string request(const Guest& guest, std::string_view name, std::string_view operation,
-                    bool everywhere) {
+                    bool everywhere, std::string_view images) {
   std::string out = R"({"version":)" + std::to_string(kControlVersion) +
                     R"(,"do":"may-start","guest":)";
   append_json(out, guest.uuid);
@@ -306,6 +308,7 @@ std::string request(const Guest& guest, std::string_view name, std::string_view 
   out += R"(,"op":)";
   append_json(out, operation);
   if (everywhere) out += R"(,"everywhere":true)";
+  if (!images.empty()) append_json(out += R"(,"images":)", images);
   return out + "}\n";
 }
 
@@ -407,6 +410,21 @@ std::optional<std::string> refusal_in_doubt(const Places& places, const Guest& g
          std::to_string(kOverrideLasts / std::chrono::minutes{1}) + " minutes";
 }
 
+// Whether another domain has them. nullopt: there are none.
+std::optional<Reply> ask_about_new_images(const Places& places, const Guest& guest,
+                                          std::string_view name, std::string_view xml,
+                                          const std::string& recorded,
+                                          std::chrono::milliseconds deadline) {
+  const auto images =
+      images_of(places.protected_list + guestdisks::kDiskListSuffix, xml, shared_paths(places))
+          .without(ImageIds::parse(recorded));
+  if (images.ids.empty()) return std::nullopt;
+  std::string why;
+  return ask(places.socket, request(guest, name, "start", false, images.text()),
+             kLongDeadlineFactor * deadline, why)
+      .value_or(Reply{.unread = true, .error = why});
+}
+
 }  // namespace
 
 std::vector<std::string> shared_paths(const Places& places) {
@@ -424,6 +442,13 @@ std::optional<std::string> refusal(const Places& places, std::string_view name,
     std::this_thread::sleep_for(kAskAgain);
     reply = ask(places.socket, request(guest, name, operation), deadline, why);
   }
+  if (reply && reply->ok && reply->images)
+    if (const auto others =
+            ask_about_new_images(places, guest, name, xml, *reply->images, deadline)) {
+      // A doubt refuses nothing, so that no recovery depends on other domains.
+      if (!others->ok && !others->unread) return refusal_text(name, operation, *others);
+      reply = ask(places.socket, request(guest, name, operation), deadline, why);  // it has aged
+    }
   const bool is_set_up = reply || access(places.protected_list.c_str(), F_OK) == 0;
   if (reply && reply->unread) {
     why = "wardomd cannot read the state volume";

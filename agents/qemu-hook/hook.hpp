@@ -56,13 +56,14 @@ bool is_listed(std::string_view list, const Guest& guest, std::string_view xml);
 
 // `everywhere`: by the tables of all domains, read after this question.
 std::string request(const Guest& guest, std::string_view name, std::string_view operation,
-                    bool everywhere = false);
+                    bool everywhere = false, std::string_view images = {});
 
 struct Reply {
   bool ok{false};
   bool unread{false};  // wardomd has not read the state volume, and does not know
   std::string error;
   bool other_domains{false};  // not final for a guest on shared storage: ask with `everywhere`
+  std::optional<std::string> images{};  // not final for images with other ids: ask with `images`
 };
 // nullopt: not an answer that this hook understands.
 std::optional<Reply> parse_reply(std::string_view line);

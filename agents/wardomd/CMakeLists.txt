@@ -11,4 +11,4 @@ target_compile_definitions(wardomd PRIVATE WARDOM_VERSION="${PROJECT_VERSION}")
 target_link_libraries(wardomd PRIVATE wardom_ceph wardom_features wardom_history wardom_host_files wardom_journal wardom_runtime
                                       wardom_config wardom_control wardom_corosync wardom_corosync_conf
                                       wardom_fence_agent wardom_guestdisks wardom_power wardom_keeper_client wardom_libvirt wardom_net wardom_nfs
-                                      wardom_proc wardom_text CLI11::CLI11 Threads::Threads)
+                                      wardom_disk wardom_proc wardom_text CLI11::CLI11 Threads::Threads)

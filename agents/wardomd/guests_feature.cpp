@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "libha/adapters/volume/disk/cell_copies.hpp"
 #include "libha/base/proc/abort_start.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/base/local_formats.hpp"
@@ -15,6 +16,8 @@
 #include "libha/features/guests/probes/guest_findings.hpp"
 #include "libha/features/migration/image_check.hpp"
 #include "libha/features/timeline/history/observation.hpp"
+#include "libha/wire/layout.hpp"
+#include "libha/wire/table.hpp"
 
 namespace wardom::daemon {
 
@@ -22,7 +25,12 @@ GuestsFeature::GuestsFeature(const Context& context, std::function<bool()> start
     : Feature(context),
       started_any_(std::move(started_any)),
       needs_(context.io, context.config, context.self.id, context.options.libvirt_uri,
-             context.state_dir(), {context.arrives<core::Input>(), context.teller()}),
+             context.state_dir(),
+             {context.arrives<core::Input>(), context.teller(),
+              [this](GuestId guest, ImageIds images, OwnerFound then) {
+                context_.to_core.find_foreign_owner({guest, std::move(images), true},
+                                                    std::move(then));
+              }}),
       disk_guard_(context.options.protected_list + guestdisks::kDiskListSuffix,
                   proc::kLibvirtPidDir),
       up_watch_(context.io, {[this](GuestId guest) {
@@ -33,7 +41,7 @@ GuestsFeature::GuestsFeature(const Context& context, std::function<bool()> start
                              context.is_input<core::GuestUp>()}),
       hang_watch_(context.io, context.config.guests.failures, context.history_dir() / "screenshots",
                   context.is_input<core::GuestProbed>()),
-      stall_watch_(needs_.site(), context.config.guests.failures,
+      stall_watch_(needs_.site(), context.config.guests.failures, context.run_dir() / "stores",
                    context.is_input<core::DisksWaiting>()),
       protected_list_(context.options.protected_list, context.run_dir() / kListedInBoot,
                       needs_.site().shared_paths) {
@@ -66,14 +74,17 @@ void GuestsFeature::open(CommandHandlers& handlers) {
   owners_.emplace(context_.io, context_.config, context_.self.domain,
                   site::through_keeper(context_.options.keeper_socket),
                   [] { return read_clocks().at; });
-  to_core.search_owners_by(
-      [this](GuestId guest, OwnerFound then) { owners_->find(guest, std::move(then)); });
+  to_core.search_owners_by([this](OwnerQuery query, OwnerFound then) {
+    owners_->find(std::move(query), std::move(then));
+  });
 }
 
 void GuestsFeature::after_turn() {
   needs_.after_turn(context_.member());
   router_->tick();
   hook_.tick();
+  if (owners_) owners_->confirm_claims(context_.to_core);
+  if (!hurries_stores_ && !context_.member().ended_guests().empty()) poll_stores();
 }
 
 ConflictCheck GuestsFeature::conflict_check() {
@@ -108,9 +119,29 @@ void GuestsFeature::on_note(const core::Note& note, WallTime at) {
   });
 }
 
+// Whether a host that lacks the volume fences itself depends on its guests' disks.
+void GuestsFeature::recall_guests() {
+  const disk::CellCopies copies(
+      std::filesystem::path(context_.options.keeper_socket).parent_path());
+  core::TablesRecalled recalled;
+  for (const HostId host : context_.member().evidence().members())
+    if (const auto copy = copies.load(wire::table_cell(host)))
+      if (auto table = wire::decode_table(copy->payload, copy->head.level)) {
+        std::erase_if(table.value().guests, [](const GuestEntry& entry) {
+          return !core::is_active(entry.phase) || entry.wanted != Wanted::running;
+        });
+        recalled.tables[host] = std::move(table).value();
+      }
+  stall_watch_.recall(recalled.tables[context_.self.id].guests);
+  context_.inbox.put(core::Input{std::move(recalled)});
+}
+
 void GuestsFeature::poll_stores() {
   stall_watch_.poll(context_.member(), read_clocks().at);
-  store_timer_.emplace(context_.io, StallWatch::kPollInterval)
+  hurries_stores_ = !context_.member().ended_guests().empty();
+  store_timer_
+      .emplace(context_.io,
+               hurries_stores_ ? StallWatch::kHurriedPollInterval : StallWatch::kPollInterval)
       .async_wait([this](boost::system::error_code cancelled) {
         if (!cancelled) poll_stores();
       });
@@ -126,12 +157,17 @@ std::vector<std::string> GuestsFeature::find_missing() const {
 
 void GuestsFeature::every_second() {
   const auto& member = context_.member();
-  if (!store_timer_) poll_stores();
+  if (!store_timer_) {
+    if (!member.ready()) recall_guests();
+    poll_stores();
+  }
   up_watch_.look(member, read_clocks().at);
   hang_watch_.every_second(*context_.hypervisor, member, stall_watch_.waiting(), read_clocks().at);
   disk_guard_.look(member);
   disk_guard_.learn(needs_.site().ceph->clusters());
-  needs_.set_store_offers(stall_watch_.offers(read_clocks().at));
+  auto offers = stall_watch_.offers(read_clocks().at);
+  std::ranges::copy(disk_guard_.offers(), std::back_inserter(offers));
+  needs_.set_store_offers(std::move(offers));
   needs_.every_second(member, context_.sight().geometry, read_clocks().at);
   if (auto missing = find_missing(); missing != reported_missing_) {
     reported_missing_ = missing;

@@ -42,6 +42,7 @@ class GuestsFeature final : public Feature {
   void write_protected(const std::vector<GuestId>& guests);
   Result<void> update_disk_list();
   void on_note(const core::Note& note, WallTime at);
+  void recall_guests();
   void poll_stores();
   std::vector<std::string> find_missing() const;
 
@@ -53,6 +54,7 @@ class GuestsFeature final : public Feature {
   HangWatch hang_watch_;
   StallWatch stall_watch_;
   std::optional<boost::asio::steady_timer> store_timer_;  // from the first every_second() on
+  bool hurries_stores_{false};
   ProtectedList protected_list_;
   GuestRequests requests_{context_.to_core};
   HookRequests hook_{context_.to_core};

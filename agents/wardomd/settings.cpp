@@ -84,6 +84,8 @@ core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
     settings.guests.migration = static_cast<const core::MigrationPolicy&>(*config.migration);
   settings.guests.health = static_cast<const core::HealthPolicy&>(config.health);
   settings.guests.balance = config.balance;
+  settings.guests.other_domains = config.domains.size() > 1;
+  settings.guests.probes_stores = true;
   settings.stay_up = config.watchdog.stay_up;
   settings.hurry_ring = config.corosync.hurry;
   settings.ride_out = config.volume.ride_out;

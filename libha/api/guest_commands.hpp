@@ -157,8 +157,9 @@ struct HookRequest {
   std::string name{};
   std::optional<core::HookOp> op{};
   bool everywhere{false};  // a final answer is wanted
+  std::string images{};    // the only question is whether another domain has one of these ids
 };
-BOOST_DESCRIBE_STRUCT(HookRequest, (), (guest, name, op, everywhere))
+BOOST_DESCRIBE_STRUCT(HookRequest, (), (guest, name, op, everywhere, images))
 inline void json_keys(mapping::Keys<HookRequest>& keys) {
   keys.omit_default().tolerate_wrong_values();
 }
@@ -170,8 +171,9 @@ struct HookReply {
   bool other_domains{false};     // it is not final
   std::optional<bool> unread{};  // the refusal is only a doubt, which a person can override
   std::string error{};
+  std::optional<std::string> images{};  // the guest's image ids; the hook asks about any others
 };
-BOOST_DESCRIBE_STRUCT(HookReply, (), (ok, known, other_domains, unread, error))
+BOOST_DESCRIBE_STRUCT(HookReply, (), (ok, known, other_domains, unread, error, images))
 inline void json_keys(mapping::Keys<HookReply>& keys) {
   keys.omit_default().require(&HookReply::ok);
 }

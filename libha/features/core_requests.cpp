@@ -36,8 +36,8 @@ void CoreRequests::submit_for_domain(core::OperatorAsk ask, const json::object& 
   submit(std::move(ask), answer);
 }
 
-void CoreRequests::find_foreign_owner(GuestId guest, OwnerFound then) const {
-  if (search_) return search_(guest, std::move(then));
+void CoreRequests::find_foreign_owner(OwnerQuery query, OwnerFound then) const {
+  if (search_) return search_(std::move(query), std::move(then));
   then(std::string());
 }
 
@@ -50,9 +50,15 @@ bool CoreRequests::is_recorded_here(GuestId guest) const {
 
 void CoreRequests::unless_owned_elsewhere(const GuestEntry& guest, const control::Answer& answer,
                                           std::function<void()> then) const {
-  if (is_recorded_here(guest.guest)) return then();
-  find_foreign_owner(guest.guest, [name = guest.name, answer,
-                                   then = std::move(then)](const Result<std::string>& owner) {
+  OwnerQuery query{guest.guest, ImageIds::of(guest.needs), is_recorded_here(guest.guest)};
+  if (const auto view = sight().loop.member().guest_called(to_uuid(guest.guest));
+      view && query.only_images) {
+    query.images = query.images.without(ImageIds::of(view->entry.needs));
+    if (query.images.ids.empty() || !need::has_kind(view->entry.needs, need::kImages))
+      return then();
+  }
+  find_foreign_owner(std::move(query), [name = guest.name, answer,
+                                        then = std::move(then)](const Result<std::string>& owner) {
     if (!owner)
       return answer(control::reply_error(
           kNotYet, "another domain may protect " + name + ": " + owner.error().message));

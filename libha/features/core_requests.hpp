@@ -10,11 +10,18 @@
 #include <utility>
 
 #include "libha/control/control_server.hpp"
+#include "libha/core/model/image_ids.hpp"
 #include "libha/features/request_parts.hpp"
 
 namespace wardom::daemon {
 
-// Completes "GUEST ..." if another domain protects it, else empty. Error: that is not known.
+struct OwnerQuery {
+  GuestId guest;
+  ImageIds images{};
+  bool only_images{false};
+};
+// Completes "GUEST ..." if another domain protects it or its disks, else empty. Error: that is not
+// known.
 using OwnerFound = std::function<void(const Result<std::string>&)>;
 
 // A guest that is about to be protected on this host, by that definition.
@@ -58,10 +65,10 @@ class CoreRequests {
   void on_reply(const core::Reply& reply);
 
   // For a cluster of several domains: the core knows only its own.
-  void search_owners_by(std::function<void(GuestId, OwnerFound)> search) {
+  void search_owners_by(std::function<void(OwnerQuery, OwnerFound)> search) {
     search_ = std::move(search);
   }
-  void find_foreign_owner(GuestId guest, OwnerFound then) const;
+  void find_foreign_owner(OwnerQuery query, OwnerFound then) const;
   bool is_recorded_here(GuestId guest) const;
   // Before a guest comes to be protected in this domain: `then`, or a refusal to `answer`.
   void unless_owned_elsewhere(const GuestEntry& guest, const control::Answer& answer,
@@ -79,7 +86,7 @@ class CoreRequests {
  private:
   SightSource sight_;
   std::function<void(core::Input)> submit_;
-  std::function<void(GuestId, OwnerFound)> search_;
+  std::function<void(OwnerQuery, OwnerFound)> search_;
   std::function<void(const Newcomer&, CopiesChecked)> copies_;
   std::map<Ticket, control::Answer> waiting_;
   std::uint64_t last_;

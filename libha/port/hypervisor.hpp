@@ -114,6 +114,8 @@ struct ActDone {
   RunState sent_as{RunState::unknown};
   // migrate only: nothing was done, since the guest has another job, which `error` names.
   bool busy{false};
+  // Of a call that took a job over: if the guest has migrated, a person's job may have sent it.
+  bool sender_unknown{false};
 };
 
 struct HypervisorEvents {

@@ -145,6 +145,7 @@ struct SelfView {
   MajorityTerms majority{};  // Slot
   // While the volume is not served: the boot ids of members whose BMCs credibly read off.
   std::vector<Bits128> off_boots{};
+  Duration vote_lasts{};  // `votes_under` lapses so long after the daemon has gone
 };
 
 struct VolumeEvents {

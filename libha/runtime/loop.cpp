@@ -127,7 +127,7 @@ core::Input input_of(const port::ActDone& done) {
                        done.settled, running_of(done.state), stopped_of(done.cause), done.error,
                        done.image_locked, done.not_converging, done.would_repeat,
                        done.in_post_copy, done.paused_by_libvirt, running_of(done.sent_as),
-                       done.busy};
+                       done.busy, done.sender_unknown};
 }
 
 // The core has just taken it: it is no replay.
@@ -548,7 +548,8 @@ void Loop::carry_out(core::Orders& orders, core::Now now) {
     ports_.volume.publish({++progress_, publish.sees_mgmt, publish.sees_storage,
                            publish.sees_disk, publish.load, publish.unasked,
                            publish.votes_under, publish.yielded, publish.level,
-                           publish.speaks, publish.seeks, publish.majority, publish.off_boots});
+                           publish.speaks, publish.seeks, publish.majority, publish.off_boots,
+                           publish.vote_lasts});
   for (const auto& grants : orders.extends) ports_.volume.extend(grants);
   for (const auto& vote : orders.votes) ports_.quorum.vote(vote);
   for (const auto& one : orders.hurries) ports_.ring.hurry(one.hurry);

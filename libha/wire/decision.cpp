@@ -358,6 +358,20 @@ std::vector<Retirement> read_retirements(Reader& in) {
   return list;
 }
 
+void write(Writer& out, const std::vector<ObservedBmc>& list) {
+  out.u16(static_cast<std::uint16_t>(list.size()));
+  for (const auto& one : list) {
+    out.u16(one.host.value);
+    out.u64(one.pairing);
+  }
+}
+
+std::vector<ObservedBmc> read_observed_bmcs(Reader& in) {
+  std::vector<ObservedBmc> list(in.count16(kMaxDomainHosts, 2 + 8));
+  for (auto& one : list) one = {HostId{in.u16()}, in.u64()};
+  return list;
+}
+
 std::string too_many(const char* what, std::size_t count, std::size_t limit) {
   return "decision: " + std::to_string(count) + " " + what + "; the limit is " +
          std::to_string(limit);
@@ -409,6 +423,8 @@ Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
     return failure("decision: storage fences exceed their limits, or need format level 3");
   if (decision.retirements.size() > kMaxRetirements)
     return failure(too_many("retired hosts", decision.retirements.size(), kMaxRetirements));
+  if (decision.observed_bmcs.size() > kMaxDomainHosts)
+    return failure(too_many("BMCs", decision.observed_bmcs.size(), kMaxDomainHosts));
   Writer out;
   out.u64(decision.version.value);
   out.u16(decision.domain.value);
@@ -433,6 +449,7 @@ Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
   if (decision.level >= kThirdLevel) out.u16(static_cast<std::uint16_t>(decision.fences.size()));
   for (const auto& fence : decision.fences) write(out, fence);
   if (decision.level >= kFourthLevel) write(out, decision.retirements);
+  if (decision.level >= kFourthLevel) write(out, decision.observed_bmcs);
   if (decision.level >= kSecondLevel) {
     Writer ruling;
     write_health_ruling(ruling, decision.health);
@@ -482,6 +499,7 @@ Result<Decision> decode_decision(View payload, Level level) {
   if (level >= kThirdLevel) decision.fences.resize(in.count16(kMaxVerdicts, kFenceLeast));
   for (auto& fence : decision.fences) fence = read_fence(in);
   if (level >= kFourthLevel) decision.retirements = read_retirements(in);
+  if (level >= kFourthLevel) decision.observed_bmcs = read_observed_bmcs(in);
   if (level >= kSecondLevel) decision.balance = read_recorded_moves(in);
   if (level >= kSecondLevel) decision.health = read_health_ruling(in);
   if (!in.complete()) return failure("decision: malformed");

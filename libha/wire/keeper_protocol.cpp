@@ -32,8 +32,9 @@ enum class Type : std::uint8_t {
   ask_stamp = 73,
 };
 
-constexpr ProtocolVersions kSpoken{6, 7};
+constexpr ProtocolVersions kSpoken{6, 8};
 constexpr std::uint16_t kMajorityVersion = 7;
+constexpr std::uint16_t kVoteLapseVersion = 8;
 
 constexpr std::size_t kCellBytes = 5;
 constexpr std::size_t kListedLeast = 16 + 1 + 4 + 4 + 8 + 2;
@@ -144,6 +145,7 @@ struct Body {
       out.u64(m.majority.directory);
       out.u64(m.majority.machines);
     }
+    if (version >= kVoteLapseVersion) out.u32(m.vote_lasts_ms);
     return Type::publish;
   }
   Type operator()(const ListStartRequest& m) {
@@ -304,6 +306,7 @@ PublishRequest publish_request(Reader& in, std::uint16_t version) {
   m.speaks = read_levels(in);
   m.seeks = in.flag();
   if (version >= kMajorityVersion) m.majority = {in.u32(), in.u64(), in.u64()};
+  if (version >= kVoteLapseVersion) m.vote_lasts_ms = in.u32();
   if (m.majority.timeout_ms > whole_ms(kMajorityTimeoutMax)) in.fail();
   return m;
 }

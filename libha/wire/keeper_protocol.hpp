@@ -76,6 +76,7 @@ struct PublishRequest {
   Levels speaks;             // what the daemon speaks
   bool seeks{false};
   MajorityTerms majority{};  // from version 7 on
+  std::uint32_t vote_lasts_ms{0};  // from version 8 on
   friend bool operator==(const PublishRequest&, const PublishRequest&) = default;
 };
 

@@ -48,6 +48,7 @@ Bytes encode_slot(const Slot& s, Level level) {
   if (level >= kFourthLevel) out.flag(s.resets);
   if (level >= kFourthLevel)
     for (const auto word : s.changed.words) out.u64(word);
+  if (level >= kFourthLevel) out.u32(s.lost_holds);
   return Bytes(room.begin(), room.begin() + out.size());
 }
 
@@ -91,6 +92,7 @@ Result<Slot> decode_slot(View payload, Level level) {
   if (level >= kFourthLevel) s.resets = in.flag();
   if (level >= kFourthLevel)
     for (auto& word : s.changed.words) word = in.u64();
+  if (level >= kFourthLevel) s.lost_holds = in.u32();
   if (!in.complete()) return failure("slot: malformed");
   if (s.majority.timeout_ms > whole_ms(kMajorityTimeoutMax))
     return failure("slot: its majority timeout is too long");

@@ -68,6 +68,7 @@ void write(Writer& out, const GuestEntry& g, Level level) {
   write_words(out, g.needs);
   out.text32(g.xml);
   if (level >= kThirdLevel) out.i64((g.defined_at - Instant{}).count());
+  if (level >= kFourthLevel) out.flag(g.broke_apart);
 }
 
 GuestEntry read_guest(Reader& in, Level level) {
@@ -110,6 +111,7 @@ GuestEntry read_guest(Reader& in, Level level) {
   g.needs = read_words(in, kMaxNeeds, kMaxOfferBytes);
   g.xml = in.text32(kMaxGuestXmlBytes);
   if (level >= kThirdLevel) g.defined_at = Instant{} + Duration{in.i64()};
+  if (level >= kFourthLevel) g.broke_apart = in.flag();
   if (g.guest.is_zero()) in.fail();
   return g;
 }

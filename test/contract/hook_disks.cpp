@@ -5,8 +5,10 @@
 
 #include "hook.hpp"
 #include "libha/features/guests/disks/block_identity.hpp"
+#include "libha/features/guests/disks/disk_keys.hpp"
 #include "libha/features/guests/disks/disk_list.hpp"
 #include "libha/features/guests/disks/resolve.hpp"
+#include "libha/features/guests/disks/shared_images.hpp"
 #include "libvirt_daemon_double.hpp"
 
 namespace wardom::contract {
@@ -197,24 +199,24 @@ TEST_CASE("hook_starts_a_protected_guest_whose_disk_another_has_attached_read_on
 
 TEST_CASE("hook_knows_network_disks_and_devices_by_their_other_names") {
   const Store store;
-  store.protect(net_disk("nbd", "db", "name='Store.example'") +
+  store.protect(net_disk("nbd", "db", "name='LocalHost'") +
                 net_disk("iscsi", "iqn.2026-01.example:t", "name='a'") +
                 net_disk("rbd", "vms/db", "name='mon1'") + block_disk("/dev/my-vg/db"));
-  CHECK(store.refuses(net_disk("nbd", "db", "name='store.example' port='10809'")));
+  CHECK(store.refuses(net_disk("nbd", "db", "name='localhost' port='10809'")));
   CHECK(store.refuses(net_disk("iscsi", "iqn.2026-01.example:t/0", "name='b' port='3260'")));
   CHECK(store.refuses(block_disk("/dev/disk/by-path/ip-a:3260-iscsi-iqn.2026-01.example:t-lun-0")));
   CHECK(store.refuses(net_disk("rbd", "vms/db", "name='mon2' port='6789'")));
   CHECK(store.refuses(block_disk("/dev/rbd/vms/db")));
   CHECK(store.refuses(block_disk("/dev/mapper/my--vg-db")));
   CHECK(store
-            .refusal(net_disk("nbd", "db", "name='store.example' port='10810'") +
-                     net_disk("nbd", "web", "name='store.example'") +
+            .refusal(net_disk("nbd", "db", "name='localhost' port='10810'") +
+                     net_disk("nbd", "web", "name='localhost'") +
                      net_disk("iscsi", "iqn.2026-01.example:t/1", "name='a'") +
                      net_disk("rbd", "vms/web", "name='mon1'") + block_disk("/dev/my-vg/web"))
             .empty());
 }
 
-TEST_CASE("pool_volumes_and_host_names_are_resolved_from_files") {
+TEST_CASE("pool_volumes_and_host_names_are_resolved") {
   const Store store;
   std::ofstream(store.dir + "/nfs.xml") << "<poolstate><pool type='netfs'><target><path>"
                                         << store.dir << "</path></target></pool></poolstate>";
@@ -222,10 +224,9 @@ TEST_CASE("pool_volumes_and_host_names_are_resolved_from_files") {
       << "<pool type='rbd'><source><name>vms</name></source></pool>";
   std::ofstream(store.dir + "/san.xml")
       << "<pool type='iscsi'><source><device path='iqn.x:t'/></source></pool>";
-  std::ofstream(store.dir + "/hosts") << "192.0.2.7 store.example store # the array\n";
   const auto same = [&](const std::string& one, const std::string& other) {
     std::vector guests{disks_of("twin", one), disks_of("db", other)};
-    guestdisks::resolve(guests, std::chrono::seconds{20}, {{store.dir}, store.dir + "/hosts"});
+    guestdisks::resolve(guests, std::chrono::seconds{20}, {{store.dir}});
     return guestdisks::conflict(guests.front(), guests).has_value();
   };
   CHECK(same(volume_disk("nfs", "db"), file_disk(store.image("db"))));
@@ -233,7 +234,7 @@ TEST_CASE("pool_volumes_and_host_names_are_resolved_from_files") {
   CHECK(same(volume_disk("unknown", "db"), volume_disk("unknown", "db")));
   CHECK(same(volume_disk("ceph", "db"), net_disk("rbd", "vms/db", "name='m'")));
   CHECK(same(volume_disk("san", "unit:0:0:3"), net_disk("iscsi", "iqn.x:t/3", "name='a'")));
-  CHECK(same(net_disk("nbd", "db", "name='store'"), net_disk("nbd", "db", "name='192.0.2.7'")));
+  CHECK(same(net_disk("nbd", "db", "name='localhost'"), net_disk("nbd", "db", "name='127.0.0.1'")));
 }
 
 TEST_CASE("disk_list_keeps_odd_names_and_is_refused_when_damaged") {
@@ -246,6 +247,51 @@ TEST_CASE("disk_list_keeps_odd_names_and_is_refused_when_damaged") {
     CHECK_THAT(store.refusal(file_disk("/x")), Catch::Contains("cannot be read"));
     CHECK(store.refusal("").empty());
   }
+}
+
+TEST_CASE("other_domains_know_an_image_by_more_than_its_name") {
+  const Store store;
+  const guestdisks::SharedStorage storage{proc::Mounts(""), {store.dir}};
+  const auto ids = [&](const std::string& disks) {
+    auto guest = disks_of("db", disks);
+    guestdisks::resolve(std::span(&guest, 1), std::chrono::seconds{20});
+    return ImageIds::of(guestdisks::image_ids(guest, storage).needs());
+  };
+  const auto base = store.image("base");
+  const auto owner = ids(file_disk(store.image("db", "base")));
+  fs::create_symlink("db", store.dir + "/link");
+  CHECK(ids(file_disk(store.dir + "/link")).writes_into(owner));
+  CHECK(ids(file_disk(base)).writes_into(owner));
+  CHECK_FALSE(ids(file_disk(store.image("clone", "base"))).writes_into(owner));
+  const auto shared = ids(file_disk(base, "<shareable/>"));
+  CHECK_FALSE(shared.writes_into(shared));
+  fs::rename(store.image("other"), store.dir + "/db");
+  CHECK_FALSE(ids(file_disk(store.dir + "/db")).writes_into(owner));
+  CHECK(ids(net_disk("nbd", "db", "name='127.0.0.1'")).ids.empty());
+}
+
+TEST_CASE("two_volumes_of_a_lun_overlap_only_with_the_lun") {
+  const auto ids = [](const std::vector<std::string>& keys) {
+    const guestdisks::Disk disk{"/dev/x", guestdisks::Access::writes, false, keys};
+    return guestdisks::image_ids({{}, "db", {disk}}, {proc::Mounts(""), {}});
+  };
+  const std::string block(guestdisks::kBlockPrefix);
+  const auto within = std::string(guestdisks::kWithinPrefix) + block + "naa.1";
+  const auto volume = ids({block + "dm-1", block + "LVM-a", within});
+  CHECK(volume.writes_into(volume));
+  CHECK(volume.writes_into(ids({block + "naa.1"})));
+  CHECK(ids({block + "naa.1"}).writes_into(volume));
+  CHECK_FALSE(ids({block + "dm-1", block + "LVM-b", within}).writes_into(volume));
+}
+
+TEST_CASE("a_snapshot_is_no_other_disk_but_a_replacement_is") {
+  const auto is_another = [](const char* before, const char* now) {
+    return guestdisks::writes_another_disk(ImageIds::parse(before), ImageIds::parse(now));
+  };
+  CHECK_FALSE(is_another("w1", "b1,w2"));
+  CHECK_FALSE(is_another("b1,w2", "w1"));
+  CHECK(is_another("w1", "w2"));
+  CHECK(is_another("w1", "b1,w2,w3"));
 }
 
 }  // namespace wardom::contract

@@ -67,6 +67,8 @@ class KeeperProcess {
       : socket_(run_dir + "/keeper.sock") {
     std::vector<const char*> words{"wardom-keeper", "--config", config.c_str(), "--host",
                                    host.c_str(),    "--run-dir", run_dir.c_str()};
+    const auto measurement = run_dir + "/measurement";  // it keeps other files beside that
+    words.insert(words.end(), {"--measurement", measurement.c_str()});
     for (const auto& word : more) words.push_back(word.c_str());
     words.push_back(nullptr);
     std::array<int, 2> pipe{};
@@ -209,10 +211,12 @@ class Daemon {
     client_.write(Ticket{ticket}, cell, std::move(payload), kFirstLevel);
     return get(write_);
   }
-  void publish(std::uint64_t progress, std::optional<LockVersion> votes_under = {}) {
+  void publish(std::uint64_t progress, std::optional<LockVersion> votes_under = {},
+               Duration vote_lasts = {}) {
     port::SelfView view;
     view.progress = progress;
     view.votes_under = votes_under;
+    view.vote_lasts = vote_lasts;
     client_.publish(view);
   }
 

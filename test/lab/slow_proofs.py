@@ -134,5 +134,41 @@ class UnverifiedBmc(ScenarioCase):
         self.cluster.lab("power", victim, "on")
 
 
+class ObservedBmc(ScenarioCase):
+    """The BMC of n3 has no GUID, and no host has a lease."""
+
+    up_words = ("--ssh", "--hosts", "3", "--guests", "1", "--no-watchdog")
+
+    def daemons(self, action):
+        each(lambda host: self.cluster.lab("service", host, "wardomd", action), ("n1", "n2"))
+
+    def setUp(self):
+        super().setUp()
+        self.cluster.lab("bmc", "n3", "anonymous")
+        self.cluster.make_decider("n1")
+        self.await_note("n1", "bmc-unverified", "no system GUID")
+        time.sleep(3)  # for a reading
+
+    def test_a_host_is_fenced_after_a_clean_shutdown(self):
+        self.cluster.must("n3", "systemctl", "stop", "wardomd", "wardom-keeper")
+        self.await_state("n3", "left", "n1")
+        time.sleep(3)
+        self.cluster.lab("cut", "n3")
+        time.sleep(8)
+        self.daemons("stop")
+        self.daemons("start")
+        self.cluster.must("n1", "fence_wardom", "--action=off", "--plug=n3")
+
+    def test_one_power_cut_shows_whose_it_is_for_the_next(self):
+        self.cluster.lab("cut", "n3")
+        time.sleep(8)
+        self.cluster.lab("power", "n3", "on")
+        self.await_state("n3", "alive", "n1", "n2")
+        self.daemons("stop")
+        self.cluster.lab("cut", "n3")
+        self.daemons("start")
+        self.await_state("n3", "dead", "n1")
+
+
 if __name__ == "__main__":
     unittest.main()

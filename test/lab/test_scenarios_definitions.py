@@ -44,7 +44,8 @@ class DefinitionCase(SlipCase):
 
     def reboot(self) -> None:
         self.cluster.lab("cut", "n1")
-        self.await_state("n1", "dead", "n2", "n3")
+        self.await_state("n1", ("suspect", "dead"), "n2", "n3")
+        time.sleep(NOTICED_S)
         self.cluster.heal()
 
 
@@ -208,11 +209,48 @@ class DiskOfAGuestThatIsOff(DefinitionCase):
         self.cluster.must("n2", "sh", "-c", "virsh dumpxml g2 | sed '/<source/s/g2/g1/' "
                           "| virsh define /dev/stdin")
         time.sleep(NOTICED_S)
+        self.cluster.must("n3", "rm", "/var/lib/wardom/protected-disks")  # as on a new host
         self.restart_wardomd("n3")
         self.cluster.ctl("n1", "guest", "set", "g1", "--avoid", "n2")
         self.cluster.lab("cut", "n1")
         self.await_elsewhere()
         self.assert_refused("n2", "protected guest g1", "wardomctl", "guest", "start", "g2")
+
+
+@slow
+class SnapshotOfATransientGuest(DefinitionCase):
+    def test_its_own_host_does_not_start_it_on_the_old_image_after_a_boot(self) -> None:
+        self.cluster.must("n1", "virsh", "undefine", "g1")
+        time.sleep(NOTICED_S)
+        self.stop_wardomd()
+        add_overlay(self.cluster, "n1", "g1")
+        self.cluster.must("n1", "rm", "-f", FILE)  # the snapshot writes it again
+        time.sleep(NOTICED_S)
+        self.reboot()
+        for host in ("n1", "n1", "n2"):
+            self.assert_refused("n1", "wardomctl guest stop g1", "wardomctl", "guest", "start",
+                                "g1", "--on", host)
+        time.sleep(NOTICED_S)
+        self.cluster.ctl("n1", "guest", "stop", "g1")
+        self.edit("n1", "s|</uuid>|&<title>checked</title>|")
+        self.cluster.ctl("n1", "guest", "start", "g1")
+        self.assertIn("<title>checked", self.await_running())
+
+
+@slow
+class BackupFromBeforeTheProtection(DefinitionCase):
+    def test_a_person_chooses_between_it_and_the_record(self) -> None:
+        self.describe("of-today")
+        for verb, of_today in (("stop", True), ("protect", False)):
+            self.cluster.ctl("n1", "guest", "stop", "g1", "--force")
+            self.cluster.must("n1", "cp", GUEST_XML.format("g1"), FILE)
+            self.reboot()
+            self.assert_refused("n2", "may be from a backup", "wardomctl", "guest", "start", "g1")
+            self.await_problem("n2", "stale-definition", "g1", f"guest {verb} g1")
+            self.cluster.ctl("n1", "guest", verb, "g1")
+            self.cluster.ctl("n1", "guest", "start", "g1")
+            self.assertEqual("of-today" in self.await_running(), of_today)
+            time.sleep(NOTICED_S)
 
 
 if __name__ == "__main__":

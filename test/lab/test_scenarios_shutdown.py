@@ -6,6 +6,7 @@ Run as root: /usr/bin/python3 test/lab/test_scenarios_shutdown.py
 
 from __future__ import annotations
 
+import re
 import unittest
 
 from admin_support import AdminCase
@@ -238,6 +239,37 @@ class EditedBeforeItsHostDies(AdminCase):
             "n1", "wardomctl", "arm").returncode == 0, 60.0)
         host = self.await_started_once(self.before, [])["g2"]
         self.assertIn("edited-meanwhile", self.cluster.must(host, "virsh", "desc", "g2"))
+
+
+@slow
+class AgainstApart(AdminCase):
+    up_words = ("--ssh", "--hosts", "2", "--guests", "3")
+
+    def reset(self) -> None:
+        """No test follows."""
+
+    def test_guests_that_shared_a_host_do_so_again(self) -> None:
+        for guest in self.guests_of("n1"):
+            self.ctl("n1", "guest", "set", guest, "--apart", "db", "--avoid", "n2")
+        self.ctl("n2", *SHUTDOWN)
+        eventually("all hosts are off",
+                   lambda: not any(map(self.cluster.is_powered, self.cluster.host_names)))
+        self.cluster.heal()
+        self.await_started_once(self.before, [], 90.0)
+
+
+@slow
+class PowerOffRefused(AdminCase):
+    def reset(self) -> None:
+        """No test follows."""
+
+    def test_the_hosts_that_stay_on_are_named(self) -> None:
+        for host in ("n1", "n3"):
+            self.cluster.install_script(host, "/usr/bin/systemctl",
+                                        "#!/bin/sh\necho Operation inhibited >&2\nexit 1\n")
+        said = self.ctl("n1", *SHUTDOWN, code=1)
+        self.assertEqual(re.findall(r"(n\d) stays on.*?inhibited", said), ["n3", "n1"], said)
+        eventually("n2 is off", lambda: not self.cluster.is_powered("n2"))
 
 
 if __name__ == "__main__":

@@ -23,12 +23,16 @@ STALL_AFTER_S = 10
 STORE = f"nbd://{STORAGE_SERVER}:{GUEST_PORT}"
 
 
+def block_store(cluster, host):
+    cluster.must(host, "nft", "add table inet stall; add chain inet stall out "
+                 "{ type filter hook output priority 0; }; "
+                 f"add rule inet stall out tcp dport {GUEST_PORT} drop")
+
+
 @contextlib.contextmanager
 def store_blocked(cluster, *hosts):
     for host in hosts:
-        cluster.must(host, "nft", "add table inet stall; add chain inet stall out "
-                     "{ type filter hook output priority 0; }; "
-                     f"add rule inet stall out tcp dport {GUEST_PORT} drop")
+        block_store(cluster, host)
     try:
         yield
     finally:
@@ -127,6 +131,25 @@ class TwoStores(StallCase):
         self.await_problem("n2", "host-lacks-volume", "for a restart elsewhere")
         self.cluster.lab("link", "n2", "storage", "up")
         self.assert_no_reset()
+
+
+@slow
+class RestartedWithoutTheVolume(StallCase):
+    up_words = (*StallCase.up_words, "--majority-timeout", "1")
+
+    def reset(self):
+        """No test follows."""
+
+    def test_the_host_still_gives_up_a_guest_that_loses_its_disks(self):
+        self.cluster.lab("service", "n2", "volume", "hang")
+        self.await_problem("n2", "host-lacks-volume", "still works")
+        self.cluster.kill_service("n2", "wardomd")
+        self.quiet_watch(25.0)
+        self.assert_untouched(["g2"])
+        self.cluster.note_own_fault("n2", "without the volume and its disks")
+        block_store(self.cluster, "n2")
+        eventually("g2 runs elsewhere", lambda: self.where()["g2"] in (["n1"], ["n3"]), 120.0,
+                   self.cluster.picture)
 
 
 if __name__ == "__main__":

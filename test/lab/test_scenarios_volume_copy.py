@@ -23,8 +23,7 @@ RUNNING = ("n1", "n2")
 UNITS = ("wardom-keeper", "wardomd")
 
 
-@slow
-class HostOnACopy(HeldVolume):
+class CopyCase(HeldVolume):
     """n1 and n2 run one guest each, on the real volume."""
 
     up_words = ("--ssh", "--hosts", "3", "--guests", "2")
@@ -43,6 +42,9 @@ class HostOnACopy(HeldVolume):
         self.attach(*self.cluster.host_names)
         self.set_path(NEW)
 
+
+@slow
+class HostOnACopy(CopyCase):
     def daemons(self) -> list[int]:
         return [self.cluster.service_pid(host, service)
                 for host in RUNNING for service in ("keeper", "wardomd")]
@@ -103,6 +105,24 @@ class HostOnACopy(HeldVolume):
         self.await_state("n3", "alive", other)
         self.cluster.must(other, "systemctl", "restart", "wardomd")
         self.await_started_once(guests, [other, "n3"])
+
+
+@slow
+class KeeperBackFromACopy(CopyCase):
+    def test_it_writes_nothing_into_the_real_volume(self) -> None:
+        self.stop_n3_and_name_a_copy()
+        self.cluster.must("n3", "systemctl", "start", *UNITS)
+        self.quiet_watch(D_S)
+        dump = ("wardomctl", "volume", "dump", str(VOLUME_PATH), "--host", "3", "--json")
+        before = self.cluster.must("n1", *dump)
+        self.cluster.must("n3", "sed", "-i", f"s|{NEW}|{VOLUME_PATH}|", "/etc/wardom/wardom.toml")
+        self.cluster.must("n3", "systemctl", "restart", "wardom-keeper")
+        self.quiet_watch(4.0)
+        self.assertEqual(self.cluster.must("n1", *dump), before)
+        self.await_problem("n3", ANY_ID, "used a copy", "reboot this host")
+        self.cluster.lab("cut", "n3")
+        self.cluster.lab("power", "n3", "on")
+        self.await_state("n3", "alive", *RUNNING)
 
 
 if __name__ == "__main__":

@@ -47,7 +47,7 @@ CHANGES = {
          f"  if (level >= Level{{5}} && in.u32() != {MARK}) in.fail();\n"),
     ],
     "wire/keeper_protocol.cpp": [
-        ("constexpr ProtocolVersions kSpoken{6, 7};", "constexpr ProtocolVersions kSpoken{6, 8};"),
+        ("constexpr ProtocolVersions kSpoken{6, 8};", "constexpr ProtocolVersions kSpoken{6, 9};"),
         ("    out.incarnation(m.yielded);\n",
          f"    out.incarnation(m.yielded);\n    if (version >= 8) out.u32({MARK});\n"),
         ("  m.yielded = in.incarnation();\n",

@@ -22,15 +22,18 @@ Timing with_few_beats() {
 
 // With a guest on each of the first hosts.
 struct Large : Site {
-  Large(std::size_t hosts, std::uint64_t mib_per_s, const Timing& timing = with_few_beats())
-      : Site(options(hosts, mib_per_s, timing)) {
+  Large(std::size_t hosts, std::uint64_t mib_per_s, const Timing& timing = with_few_beats(),
+        bool votes = false)
+      : Site(options(hosts, mib_per_s, timing, votes)) {
     // Each wardomd begins by reading all cells twice, some 64 KiB for each host.
     run_for(ms(3000 + static_cast<std::int64_t>(hosts * hosts * 64 / mib_per_s)));
     bring_up_guests(1, ms(5000 + static_cast<std::int64_t>(hosts) * 40));
   }
-  static Options options(std::size_t hosts, std::uint64_t mib_per_s, const Timing& timing) {
+  static Options options(std::size_t hosts, std::uint64_t mib_per_s, const Timing& timing,
+                         bool votes) {
     auto options = fast_options(1, hosts, std::min<std::size_t>(hosts, 32));
     options.timing = timing;
+    options.quorum = votes;
     options.lease = true;
     options.volume_bytes = mib_per_s * kMebibyte;
     return options;
@@ -145,6 +148,18 @@ TEST_CASE("reads_of_the_volume_grow_in_proportion_to_the_domain") {
   const double of_48 = reads(48);
   INFO(of_16 << " and " << of_48 << " MiB/s");
   CHECK(of_48 < 3.5 * of_16);
+}
+
+TEST_CASE("a_silent_decider_adds_few_reads_where_wardom_is_the_quorum_device") {
+  Large site(32, 100, with_few_beats(), true);
+  const auto at_rest = site.mib_read_per_second(ms(5000));
+  const auto decider = site.decider();
+  site.d.power_off(*site.d.hosts.at(decider), kWithBmc, ms(0));
+  site.run_for(ms(3000));
+  CHECK(site.mib_read_per_second(ms(4000)) < at_rest + 12);
+  CHECK(site.recovers(decider, lease_silence(site.d.options.timing) + kLate + ms(6000)));
+  site.run_for(ms(5000));
+  for (const auto& host : site.d.hosts) CHECK((host->votes.cast || !host->loop));
 }
 
 }  // namespace wardom::sim::large_cases

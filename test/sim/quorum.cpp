@@ -143,10 +143,11 @@ void Domain::check_cast(const Host& host, LockVersion under) {
 void Domain::check_stated(const Host& host) {
   const auto& votes = host.votes;
   if (!votes.cast || !host.joined || !host.keeper_up) return;
-  if (host.votes_under == LockVersion{} || host.votes_under > votes.under)
+  const auto stated = host.votes_under.under();
+  if (stated == LockVersion{} || stated > votes.under)
     fail(129, "Stated: host " + std::to_string(host.id.value) + " casts under lock version " +
                   std::to_string(votes.under.value) + ", and its slot says " +
-                  std::to_string(host.votes_under.value));
+                  std::to_string(stated.value));
 }
 
 // OneQuorum: two rings are not both quorate for longer than corosync itself may take.

@@ -258,4 +258,21 @@ TEST_CASE("hung_owner_is_powered_off_by_the_others") {
   });
 }
 
+TEST_CASE("nobody_waits_for_a_host_whose_wardomd_has_long_been_dead") {
+  Quorum q(1, 3);
+  const int owner = q.owner();
+  const int outside = owner % 3 + 1;
+  q.d.kill_daemon(q.host(outside));
+  q.cut({outside});
+  q.run_for(ms(60000));
+  const auto before = q.withdrawn();
+  const auto version = q.version();
+  q.d.kill_daemon(q.host(owner));
+  q.d.on_host(q.host(owner), ms(800), [&] { q.d.start_daemon(q.host(owner)); });
+  q.run_for(ms(20000));
+  CHECK(q.version() > version);
+  CHECK(q.withdrawn() == before);
+  CHECK(q.quorate(owner));
+}
+
 }  // namespace wardom::sim::quorum_cases

@@ -174,8 +174,8 @@ BARRIERS = {
     ],
     "core/detect/judge.cpp": [
         ("bmc_is_own",
-         "evidence.identities().of(host).state == BmcIdentity::State::verified;",
-         "({removed} || evidence.identities().of(host).state == BmcIdentity::State::verified);"),
+         "bmc_is_its_own(evidence, host);",
+         "({removed} || bmc_is_its_own(evidence, host));"),
         ("unwatched_waits_d",
          "own_bmc && member.disk.longest_stood >= lease_silence(timing);",
          "own_bmc && ({removed} || member.disk.longest_stood >= lease_silence(timing));"),

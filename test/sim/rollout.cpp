@@ -16,6 +16,7 @@ struct Rollout : Site {
       : Site(options(seed, file, hosts)) {
     bring_up_guests(1, ms(8000));
   }
+  explicit Rollout(const Options& given) : Site(given) { bring_up_guests(1, ms(8000)); }
   static Options options(std::uint64_t seed, const HostsFile& file, std::size_t hosts) {
     auto options = fast_options(seed, hosts, hosts - 1);
     options.lease = true;
@@ -213,7 +214,9 @@ TEST_CASE("the_tombstone_of_a_retired_host_still_ends_a_protection") {
 }
 
 TEST_CASE("the_records_of_a_retired_host_do_not_return_with_its_id") {
-  Rollout r(1, {}, 5);
+  auto options = Rollout::options(1, {}, 5);
+  options.upgrades = GENERATE(false, true);  // below format level 4 no retirement is recorded
+  Rollout r(options);
   r.strike_now(FaultKind::power_cut, 3, ms(0));
   REQUIRE(r.within(ms(20000), [&] { return r.runner(3) != nullptr; }));
   const auto knows_old_claim = [&] {
@@ -225,6 +228,7 @@ TEST_CASE("the_records_of_a_retired_host_do_not_return_with_its_id") {
     r.run_for(ms(20000));
   }
   CHECK_FALSE(knows_old_claim());
+  r.d.install(r.host(3), wire::spoken_levels().newest);
   r.d.power_on(r.host(3), ms(500));
   CHECK(r.within(ms(60000), [&] { return r.in_directory(0, 3); }));
   CHECK(r.host(3).loop->member().own_table().guests.empty());

@@ -247,6 +247,7 @@ void Domain::beat(Host& host) {
   on_host(host, options.timing.disk_interval / 2, [this, &host, keeper = host.keeper_life] {
     if (host.keeper_life == keeper) ask_if_open(host);
   });
+  host.votes_under.tick(host.volume_told, {local(host, clock.now())});
   auto slot = slot_of(host, SlotState::up);
   const auto stamp = mark_slot(*this, host, slot);
   const Duration submitted{static_cast<std::int64_t>(slot.raw_ns)};
@@ -278,7 +279,7 @@ Slot Domain::slot_of(const Host& host, SlotState state) const {
     slot.w_ms = 0;
   }
   slot.daemon_progress = host.view.progress;
-  slot.votes_under = host.votes_under;
+  slot.votes_under = host.votes_under.under();
   slot.sees_mgmt = host.view.sees_mgmt;
   slot.sees_storage = host.view.sees_storage;
   slot.sees_disk = host.view.sees_disk;
@@ -318,6 +319,7 @@ void Domain::beaten(Host& host, bool ok, Sequence sequence, Duration submitted,
     host.ride->acknowledged({submitted});
     if (options.rollbacks) rollbacks.mend(host);
     if (host.volume_told) {
+      votes = host.votes_under.still_stated(votes, {submitted});
       to_daemon(host, us(50), port::HeartbeatDone{sequence, {submitted}, votes});
       to_daemon(host, us(51), rights(host));
     }
@@ -702,7 +704,7 @@ void Hands::publish(const port::SelfView& view) {
   host.view = view;
   host.unasked = view.unasked;
   if (host.speaks.has(view.level)) host.level = std::max(host.level, view.level);
-  if (view.votes_under) host.votes_under = *view.votes_under;
+  host.votes_under.on_published(view.votes_under, view.vote_lasts);
   if (view.majority.directory != 0) host.majority = view.majority;
   host.renew = host.released == host.incarnation && view.yielded == host.incarnation;
 }

@@ -16,6 +16,7 @@
 #include "libha/core/lease/pulse.hpp"
 #include "libha/core/lease/ride.hpp"
 #include "libha/adapters/volume/disk/twin_writer.hpp"
+#include "libha/core/lease/vote_statement.hpp"
 #include "libha/runtime/loop.hpp"
 #include "libha/wire/level.hpp"
 #include "test/sim/ailments.hpp"
@@ -335,7 +336,7 @@ struct Host {
   std::vector<HostId> unasked;  // likewise
   bool keeper_waits{false};     // it runs and has the lease, but has not joined the volume again
   std::optional<core::BootJournal> journal;
-  LockVersion votes_under;     // as the slot states it; of this boot, over all its keepers
+  VoteStatement votes_under;   // as the slot states it; of this boot, over all its keepers
   std::optional<keeper::Ladder> ladder;  // of this boot, over all its keepers
   std::optional<keeper::Ride> ride;      // of this keeper
   struct Request {  // its daemon's newest one, as beats have carried it; for planted bugs

@@ -1,7 +1,8 @@
 add_executable(test_keeper keeper/keeper_daemon_life.cpp keeper/keeper_feeder.cpp
                keeper/keeper_guests.cpp keeper/keeper_join.cpp keeper/keeper_ladder.cpp
                keeper/keeper_pulse.cpp keeper/keeper_ride.cpp)
-target_sources(test_keeper PRIVATE keeper/keeper_guest_files.cpp keeper/keeper_idle.cpp)
+target_sources(test_keeper PRIVATE keeper/keeper_guest_files.cpp keeper/keeper_holds.cpp
+               keeper/keeper_idle.cpp)
 target_link_libraries(test_keeper PRIVATE keeper_parts wardom_catch_main)
 add_test(NAME unit.keeper COMMAND test_keeper)
 set_tests_properties(unit.keeper PROPERTIES LABELS "unit;fast" TIMEOUT 180)

@@ -12,6 +12,7 @@
 #include <variant>
 
 #include "libha/adapters/libvirt/guest_answers.hpp"
+#include "libha/adapters/libvirt/guest_log.hpp"
 #include "libha/adapters/libvirt/limits.hpp"
 #include "libha/adapters/libvirt/small_thread.hpp"
 
@@ -177,6 +178,9 @@ void MigrationJob::watch(const Pilot& pilot, std::uint64_t applied_mib) {
                                   : 0U;
   Connect connection;
   Domain guest;
+  constexpr std::chrono::milliseconds kThreadStart{20};
+  const auto began = std::chrono::steady_clock::now();
+  bool noted = spec().continues;
   while (await_next_reading()) {
     // A post-copy job outlives a restart of libvirtd, and its call waits at the target meanwhile.
     if (connection && virConnectIsAlive(connection.get()) != 1) {
@@ -187,6 +191,11 @@ void MigrationJob::watch(const Pilot& pilot, std::uint64_t applied_mib) {
     if (connection && !guest) guest = find(connection.get(), guest_).guest;
     auto reading = guest ? read_outgoing_job(guest.get(), 0) : std::nullopt;
     if (!reading || has_ended()) continue;
+    // An older job is a person's, behind which this one waits.
+    if (reading->passes > 0 &&
+        reading->elapsed <= std::chrono::steady_clock::now() - began + kThreadStart &&
+        !std::exchange(noted, true))
+      note_own_migration(surroundings_.marker_dir, guest_, virDomainGetName(guest.get()));
     // Before QEMU sends, libvirt would overwrite a new limit with the planned one.
     const auto rate_mib = rate_limit(spec().rate_mib, policy_);
     const auto wanted_mib = rate_mib > 0 ? rate_mib : kNoRateLimitMib;

@@ -6,9 +6,11 @@
 
 #include "libha/adapters/libvirt/cut_disk_copies.hpp"
 #include "libha/adapters/libvirt/guest_answers.hpp"
+#include "libha/adapters/libvirt/guest_log.hpp"
 #include "libha/adapters/libvirt/limits.hpp"
 #include "libha/adapters/libvirt/migration_overrides.hpp"
 #include "libha/adapters/libvirt/post_copy.hpp"
+#include "libha/adapters/libvirt/states.hpp"
 
 namespace wardom::libvirt {
 
@@ -32,6 +34,14 @@ ActDone departed(const GuestId& guest, port::RunState sent_as) {
   answer.state = port::RunState::shut_off;
   answer.cause = port::StopCause::migrated;
   answer.sent_as = sent_as;
+  return answer;
+}
+
+// For the answer of a call that has only found out how a job has ended.
+ActDone with_sender(ActDone answer, const std::string& marker_dir, const GuestId& guest) {
+  const auto own = read_own_migration(marker_dir, guest);
+  answer.sender_unknown = !own.was_the_last;
+  if (is_off(answer.state) && own.sent_the_guest) answer.cause = port::StopCause::migrated;
   return answer;
 }
 
@@ -153,7 +163,10 @@ void Migrations::migrate(Ticket ticket, const GuestId& guest, HostId to,
       return failed(conn, job->guest(),
                     "migrations are encrypted, and its resource asks for qemu+tcp; remove its "
                     "migration_transport or remoteuri");
-    return migrate_guest(conn, *job, required || job->spec().overrides.encrypt, *self->reader_);
+    auto answer =
+        migrate_guest(conn, *job, required || job->spec().overrides.encrypt, *self->reader_);
+    if (!job->spec().continues) return answer;
+    return with_sender(std::move(answer), self->options_.marker_dir, job->guest());
   });
 }
 
@@ -191,9 +204,10 @@ void Migrations::abort(Ticket ticket, const GuestId& guest) {
            const auto latest = Clock::now() + kMigrationEndsWithin;
            const auto expected = [&] { return self->busy(guest); };
            const auto wait = [&] { return self->pause() && Clock::now() < latest; };
-           return post_copy
-                      ? abort_post_copy(conn, guest, expected, wait)
-                      : abort_migration(conn, guest, self->options_.marker_dir, expected, wait);
+           const auto& markers = self->options_.marker_dir;
+           return with_sender(post_copy ? abort_post_copy(conn, guest, expected, wait)
+                                        : abort_migration(conn, guest, markers, expected, wait),
+                              markers, guest);
          });
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
 
 namespace wardom {
 
@@ -11,6 +12,9 @@ class Digest {
   void byte(std::uint64_t value) { value_ = (value_ ^ (value & 0xff)) * 1099511628211ULL; }
   void word(std::uint64_t value) {
     for (int shift = 0; shift < 64; shift += 8) byte(value >> shift);
+  }
+  void text(std::string_view value) {
+    for (const char c : value) byte(static_cast<unsigned char>(c));
   }
   std::uint64_t value() const { return value_; }
 

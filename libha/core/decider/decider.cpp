@@ -104,6 +104,7 @@ void Decider::tick(const LockView& lock, bool volume_ok, bool hypervisor_ok, Tur
     watch_other_domains(turn);
     if (!cell_.wanted().looks_back) reconcile(turn);
     commands_.drop_adopted_maintenances();
+    investigator_.record_observed_bmcs(turn.now.at);
     if (retirer_.has_work() && !cell_.wanted().looks_back && knows_all(lock.version))
       retirer_.tick(turn);
     // After all the above, which it must not hold back.
@@ -245,6 +246,7 @@ Decision Decider::inherited_decision(LockVersion version, const Lead& last) cons
     mine.health = before.health;
     mine.balance = before.balance;
     mine.maintenances = before.maintenances;
+    mine.observed_bmcs = before.observed_bmcs;
     // A takeover that was only requested is requested again, on this host's own evidence.
     for (const auto& one : before.takeovers)
       if (one.stands) mine.takeovers.push_back(one);

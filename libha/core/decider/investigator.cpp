@@ -4,10 +4,12 @@
 #include <string>
 
 #include "libha/core/base/check.hpp"
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/decider/outlet_choice.hpp"
 #include "libha/core/detect/fenceable.hpp"
 #include "libha/core/detect/hang.hpp"
+#include "libha/core/detect/observed_bmcs.hpp"
 #include "libha/core/detect/outdated_record.hpp"
 #include "libha/core/detect/verdict_text.hpp"
 #include "libha/core/detect/write_delay.hpp"
@@ -405,6 +407,13 @@ Investigator::Boots Investigator::boots_that_hold_guests() const {
 void Investigator::record_lying_bmcs() {
   if (auto liars = evidence_.lying_bmcs(); liars != cell_.wanted().lying_bmcs)
     cell_.change().lying_bmcs = std::move(liars);
+}
+
+void Investigator::record_observed_bmcs(Instant now) {
+  const auto& wanted = cell_.wanted();
+  if (wanted.level < kFourthLevel) return;
+  if (auto seen = observe_bmcs(evidence_, wanted.observed_bmcs, now); seen != wanted.observed_bmcs)
+    cell_.change().observed_bmcs = std::move(seen);
 }
 
 // Counts from the start of the inquiry. There may be none, as after a time in which this host could

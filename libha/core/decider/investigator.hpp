@@ -52,6 +52,7 @@ class Investigator {
   [[nodiscard]] std::vector<Death> pronounce_ended_boots(bool armed, Turn& turn);
   // Copies the distrusted BMCs into the decision.
   void record_lying_bmcs();
+  void record_observed_bmcs(Instant now);
   void power_on(const OperatorAsk& command, Turn& turn) { restorer_.on_command(command, turn); }
   void drop_inquiries() { inquiries_.clear(); }
 

@@ -282,7 +282,7 @@ bool Scheduler::returns_to_its_host(const Claim& newest, const Seeker& request, 
 }
 
 // The same after a boot, for a guest that the shutdown of the domain has stopped. It needs room
-// there, and the other hosts have had their chance. `apart` holds: its neighbours are others now.
+// there, and the other hosts have had their chance. `apart` holds if it did before.
 bool Scheduler::returns_after_boot(const Claim& newest, Seeker request, Instant now) const {
   const auto& entry = *newest.entry;
   const bool parked = (entry.phase == GuestPhase::yielded && entry.anew == Anew::anywhere) ||
@@ -295,6 +295,7 @@ bool Scheduler::returns_after_boot(const Claim& newest, Seeker request, Instant 
   const auto hosts = capacity_.candidates(now, true);
   request.rules.labels.clear();
   request.rules.avoid.clear();
+  request.rules.apart_soft = request.rules.apart_soft || entry.broke_apart;
   for (const auto& one : hosts)
     if (one.host != newest.host) request.rules.avoid.push_back(one.host);
   return place({std::move(request)}, hosts, capacity_.settings().policy).front().target != kNoHost;

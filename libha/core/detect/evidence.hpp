@@ -160,6 +160,7 @@ struct MemberEvidence {
   SlotEvidence disk;
   AnnouncedHeartbeats announced;
   PowerEvidence power;  // its BMC
+  std::string bmc_address;
   std::vector<OutletEvidence> outlets;
   std::optional<OperatorEvidence> operator_word;
   // The newest life that has told this daemon that it knows this host's present incarnation.
@@ -309,6 +310,10 @@ class Evidence {
   // What wardom.toml says that the BMC must report, and what it does report in a new session.
   void expect_bmc_guid(HostId host, const Bits128& guid) { identities_.set_configured(host, guid); }
   void on_bmc_guid(HostId host, const Bits128& guid);
+  void set_bmc_address(HostId host, const std::string& address) { at(host).bmc_address = address; }
+  // As the newest decision has them.
+  void set_observed_bmcs(const std::vector<ObservedBmc>& list) { observed_bmcs_ = list; }
+  const std::vector<ObservedBmc>& observed_bmcs() const { return observed_bmcs_; }
   const BmcIdentities& identities() const { return identities_; }
   void on_power_off_ordered(HostId host, Instant now);
   // device: as for MemberEvidence::readings_of.
@@ -478,6 +483,7 @@ class Evidence {
   Instant resumes_by_{};
   std::optional<Instant> deciding_since_;
   BmcIdentities identities_;
+  std::vector<ObservedBmc> observed_bmcs_;
 };
 
 }  // namespace wardom::core

@@ -1,6 +1,7 @@
 #include "libha/core/detect/judge.hpp"
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/detect/observed_bmcs.hpp"
 #include "libha/core/detect/outlet_rules.hpp"
 #include "libha/core/detect/witnesses.hpp"
 
@@ -112,7 +113,7 @@ PowerProof device_readings(const Evidence& evidence, HostId host, std::size_t de
   // Where nobody saw the host die, a BMC is believed that is shown to be its own, beside D of
   // silence (decision 0069). Both are known only of the boot whose slot was read.
   const bool own_bmc = set == nullptr && member.incarnation() == member.disk.incarnation &&
-                       evidence.identities().of(host).state == BmcIdentity::State::verified;
+                       bmc_is_its_own(evidence, host);
   const bool long_silent = own_bmc && member.disk.longest_stood >= lease_silence(timing);
   if (!life && !long_silent) {
     proof.missing = own_bmc ? "no life sign seen before the silence, so its slot has to stay "

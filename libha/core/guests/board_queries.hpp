@@ -21,6 +21,11 @@ inline const Claim* find_newest_claim(const Board& board, GuestId guest) {
   return facts == nullptr ? nullptr : facts->newest();
 }
 
+inline const Claim* find_record(const Board& board, GuestId guest) {
+  const auto* facts = find_guest_facts(board, guest);
+  return facts == nullptr ? nullptr : facts->record();
+}
+
 // A host that is only fenced and has changed the guest since its record, so that its copy may write
 // to a disk that the fence does not cover. kNoHost: there is none.
 inline HostId unfenced_writer(const Board& board, GuestId guest) {

@@ -50,6 +50,17 @@ std::string ClaimChecker::fence_objection(const Assignment& assignment) const {
   return not_barred_text(assignment.from);
 }
 
+std::string ClaimChecker::outdated_objection(const Claim& record) const {
+  const auto& name = record.entry->name;
+  return "it was changed on " + host_text(record.host) + " while that could not be recorded; " +
+         (record.host == table_.self() ? "" : "boot that host and start its wardomd, or ") +
+         (record.entry->manager == Manager::wardom
+              ? "run `wardomctl guest stop " + name + "` and check its definition"
+              : "name its current disks in the resource's XML file, `virsh define` that, and run "
+                "`wardomctl guest protect " +
+                    name + "` and then `guest unprotect`");
+}
+
 MigrationOffer ClaimChecker::offer(const GuestFacts& facts, HostId source, Generation held_by,
                                    Generation claimed_by) const {
   for (const auto& claim : facts.claims) {

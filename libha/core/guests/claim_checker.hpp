@@ -35,6 +35,8 @@ class ClaimChecker {
   std::string objection(const Assignment& assignment) const;
   // The same for the definition that is about to start, where only a storage fence allows that.
   std::string fence_objection(const Assignment& assignment) const;
+  // For a record that is outdated (detect/outdated_record.hpp).
+  std::string outdated_objection(const Claim& record) const;
   // The offer of `source`, which has the guest by generation `held_by`, for this host's claim of
   // generation `claimed_by`.
   MigrationOffer offer(const GuestFacts& facts, HostId source, Generation held_by,

@@ -38,8 +38,7 @@ GuestEntry ClaimWriter::draft_protection(GuestId guest, const ClaimRequest* requ
 
 // The guest's record, unless the request brings a definition.
 GuestEntry ClaimWriter::draft_start(GuestId guest, const ClaimRequest* request) const {
-  const auto* facts = find_guest_facts(board_, guest);
-  const auto* record = facts == nullptr ? nullptr : facts->record();
+  const auto* record = find_record(board_, guest);
   GuestEntry claim;
   if (record != nullptr) claim = newest_record(*record->entry);
   claim.guest = guest;
@@ -92,14 +91,12 @@ bool ClaimWriter::write(const Assignment& assignment, GuestEntry claim, Turn& tu
     kept.reason = std::move(claim.reason);
     claim = std::move(kept);
   }
-  const auto* facts = find_guest_facts(board_, assignment.guest);
   // The own tombstone may not have been read back yet.
-  const auto* record = facts == nullptr ? nullptr : facts->record();
+  const auto* record = find_record(board_, assignment.guest);
   const bool unprotected = before != nullptr && is_tombstone(*before) &&
                            (record == nullptr || had_by(*record->entry) <= held_before);
   claim.parting = false;
-  claim.renews = assignment.cause == Cause::protect && !unprotected &&
-                 startable_record(assignment.guest) != nullptr;
+  claim.renews = !unprotected && startable_record(assignment.guest) != nullptr;
   claim.anew = Anew::no;
   claim.held_before = held_before;
   const bool incoming = assignment.cause == Cause::migrate;
@@ -195,8 +192,7 @@ void ClaimWriter::refresh_local_disks(GuestId guest, Cause cause) {
 // Whatever definition a claim brings: a stale one names the same paths. A tombstone counts too,
 // since the end of a protection removes no stale copy.
 LocalDisks ClaimWriter::recorded_local_disks(GuestId guest) const {
-  const auto* facts = find_guest_facts(board_, guest);
-  const auto* read = facts == nullptr ? nullptr : facts->record();
+  const auto* read = find_record(board_, guest);
   const auto* record = read == nullptr ? nullptr : read->entry;
   const auto* own = table_.find(guest);
   if (own != nullptr && had_by(*own) != Generation{} &&
@@ -224,6 +220,7 @@ bool ClaimWriter::conclude(GuestId guest, GuestPhase phase, const std::string& r
   const bool by_pacemaker = own->manager == Manager::pacemaker && !incoming;
   own->phase = phase;
   own->renews = false;
+  if (holds) own->broke_apart = false;
   if (holds || incoming) own->held_before = {};
   own->hand_over.reset();
   if (holds && own->up_when.sign == UpSign::started && own->wanted == Wanted::running)
@@ -264,8 +261,7 @@ void ClaimWriter::take_announced(GuestEntry& record) const {
 
 // The guest's record on the volume, if it has a definition.
 const GuestEntry* ClaimWriter::startable_record(GuestId guest) const {
-  const auto* facts = find_guest_facts(board_, guest);
-  const Claim* record = facts == nullptr ? nullptr : facts->record();
+  const auto* record = find_record(board_, guest);
   return record == nullptr || record->entry->xml.empty() ? nullptr : record->entry;
 }
 

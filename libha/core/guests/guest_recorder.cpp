@@ -27,8 +27,7 @@ bool may_have_switched(const Board& board, const GuestEntry& own) {
 const GuestEntry* find_defined(const Board& board, const OwnTable& table, GuestId guest) {
   const auto* own = table.find(guest);
   if (own == nullptr || table.holds(*own)) return own;
-  const auto* facts = find_guest_facts(board, guest);
-  const auto* record = facts == nullptr ? nullptr : facts->record();
+  const auto* record = find_record(board, guest);
   if (record == nullptr || table.owns(*own) || own->hand_over || own->xml.empty() ||
       (own->manager == Manager::pacemaker && own->wanted == Wanted::stopped))
     return nullptr;
@@ -141,8 +140,8 @@ bool GuestRecorder::settle_copy(GuestId guest, Turn& turn) {
 // A saved guest keeps its copy, and stays unclaimed.
 void GuestRecorder::replace_stale_copy(const GuestEntry& own, Turn& turn) {
   const auto* seen = guests_.find(own.guest);
-  const bool replaces = is_proved_stale(own) && seen != nullptr && seen->running == Running::no &&
-                        seen->stopped != Stopped::saved;
+  const bool replaces = is_copy_rejected(own) && !has_doubtful_copy(own.guest) && seen != nullptr &&
+                        seen->running == Running::no && seen->stopped != Stopped::saved;
   if (replaces) order_act(Act::define, own, turn).xml = own.xml;
   turn.note({Severity::warning, "libvirt", table_.self(), own.guest, RecoveryId{}, Step::none,
              own.name + " has a definition here that was not made from its record, perhaps from " +
@@ -207,10 +206,19 @@ bool GuestRecorder::has_stale_copy(GuestId guest) const {
   return own != nullptr && is_stale(*own);
 }
 
-// A definition without a mark may as well be a person's own file.
-bool GuestRecorder::is_proved_stale(const GuestEntry& own) const {
-  return has_stale_copy(own.guest) && !revision_of(own.xml).marked.empty() &&
-         revision_of(copies_.at(own.guest).xml).has_mark;
+bool GuestRecorder::is_copy_rejected(const GuestEntry& own) const {
+  return has_stale_copy(own.guest) && !revision_of(own.xml).marked.empty();
+}
+
+bool GuestRecorder::has_doubtful_copy(GuestId guest) const {
+  const auto* own = table_.find(guest);
+  return own != nullptr && is_copy_rejected(*own) && !revision_of(copies_.at(guest).xml).has_mark;
+}
+
+void GuestRecorder::add_problems(std::vector<Problem>& list) const {
+  for (const auto& own : table_.entries())
+    if (own.wanted == Wanted::stopped && has_doubtful_copy(own.guest))
+      list.push_back({"stale-definition/unmarked"_problem, about_guest(own.name)});
 }
 
 bool GuestRecorder::has_recorded_all() const {

@@ -33,7 +33,11 @@ class GuestRecorder {
   // Of a guest that was last on this host: libvirt's definition is older than the record, or may
   // be.
   bool has_stale_copy(GuestId guest) const;
-  bool is_proved_stale(const GuestEntry& own) const;
+  // The same, if the record has a revision to tell by. The guest is then not held again.
+  bool is_copy_rejected(const GuestEntry& own) const;
+  // Such a copy without a mark is a person's own file, or a backup from before the protection.
+  bool has_doubtful_copy(GuestId guest) const;
+  void add_problems(std::vector<Problem>& list) const;
   // All that libvirt has is known, and stored.
   bool has_recorded_all() const;
 

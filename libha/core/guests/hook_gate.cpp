@@ -16,9 +16,7 @@ StartAnswer HookGate::may_start(GuestId guest, const std::string& name, HookOp o
     return {false, recorded, "the state volume is not read yet, so its owner is unknown",
             !recorded};
   }
-  auto hosts = board_.archives();
-  hosts.insert(board_.proposers().begin(), board_.proposers().end());
-  for (const HostId host : hosts)
+  for (const HostId host : board_.recorders())
     if (!known && !board_.table(host).known())
       return {false, false,
               "it may be protected: the table of " + host_text(host) +

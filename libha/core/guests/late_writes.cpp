@@ -24,6 +24,11 @@ const DiskWait* LateWrites::awaited_store(GuestId guest) const {
   return wait->writes == DiskWait::Writes::sent && answers_another ? nullptr : wait;
 }
 
+bool LateWrites::stores_answered(GuestId guest, Instant ended) const {
+  const auto& answered = guests_.disks().answered;
+  return !probes_stores_ || (answered.contains(guest) && answered.at(guest) == ended);
+}
+
 // Storage that stalled for the volume may have stalled for the guest's disks too, whose connections
 // outlive the guest and may resume later. Only a later heartbeat shows that there was no stall when
 // the guest ended. Stalls after that heartbeat extend the wait but do not restart it, since they

@@ -22,8 +22,12 @@ struct WriteDrain {
 class LateWrites {
  public:
   LateWrites(const Evidence& evidence, const OwnTable& table, const LocalGuests& guests,
-             const KillList& kill_list)
-      : evidence_(evidence), table_(table), guests_(guests), kill_list_(kill_list) {}
+             const KillList& kill_list, bool probes_stores = false)
+      : evidence_(evidence),
+        table_(table),
+        guests_(guests),
+        kill_list_(kill_list),
+        probes_stores_(probes_stores) {}
 
   // The volume does not serve this host, so the guests' storage may not either.
   void on_storage_failed(Instant now) { storage_failed_ = now; }
@@ -37,6 +41,8 @@ class LateWrites {
   // The store for which a guest that has ended must wait before L_late even begins: this host has
   // writes queued for it, or it answers no host, and may have received some. nullptr: none.
   const DiskWait* awaited_store(GuestId guest) const;
+  // Its stores have answered probes that began after its end, so none had begun to stall unnoticed.
+  bool stores_answered(GuestId guest, Instant ended) const;
   // Advances the wait; true: it is over. Never true before an own heartbeat after `drain.gone`.
   // `writes_late`: possible() held at some time while the guest was being ended.
   bool drained(WriteDrain& drain, bool writes_late, Instant now) const;
@@ -51,6 +57,7 @@ class LateWrites {
   const OwnTable& table_;
   const LocalGuests& guests_;
   const KillList& kill_list_;
+  const bool probes_stores_;
   std::optional<Instant> storage_failed_;
 };
 

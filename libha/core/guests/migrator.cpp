@@ -105,7 +105,7 @@ void Migrator::on_guest(const GuestSeen& seen, Turn& turn) {
 Migrator::Outcome Migrator::advance(GuestId guest, Turn& turn) {
   auto& migration = migrations_.at(guest);
   if (std::holds_alternative<Sent>(migration.step))
-    return await_destination(guest, migration, turn.now.at);
+    return await_destination(guest, migration, turn);
   const auto* own = table_.find(guest);
   if (own == nullptr || !table_.holds(*own)) {
     if (std::holds_alternative<Sending>(migration.step) && own != nullptr)
@@ -211,7 +211,8 @@ Migrator::Outcome Migrator::supervise_post_copy(const GuestEntry& own, Migration
   const auto* seen = guests_.find(own.guest);
   if (migration.ran_again && !is_being_stopped(own)) return lose_guest(own.guest, kRanAgain, turn);
   // The call that continues the job may hang in a link that the job itself does not need.
-  if (std::holds_alternative<Locating>(migration.step) && migration.left)
+  if (std::holds_alternative<Locating>(migration.step) && migration.left &&
+      has_run_at_destination(own))
     return yield_sent(own.guest, turn);
   if (migration.halted && !migration.left && !is_being_stopped(own))
     return lose_guest(own.guest, kHalted, turn);
@@ -279,6 +280,7 @@ Migrator::Outcome Migrator::on_done(const ActDone& done, Turn& turn) {
     if (done.would_repeat) migration.not_resumable = done.error;
     if ((!done.ok && done.act == Act::abort_migration) || !known) return {};
     if (done.sent_as != Running::unknown) migration.sent_as = done.sent_as;
+    migration.sender_unknown = done.sender_unknown;
     if (migration.failure.empty()) migration.failure = "its migration was ended";
     return conclude(done, false, turn);
   }
@@ -331,7 +333,17 @@ Migrator::Outcome Migrator::conclude(const ActDone& done, bool witnessed, Turn& 
   if (migration.was_taken_away()) return withdraw_offer(done.guest, why, turn);
   if (off && migration.left) return yield_sent(done.guest, turn);
   // libvirt forgets a transient guest as it ends: only its event says why.
-  if (const auto* seen = guests_.find(done.guest); off && runs(seen) && !seen->defined) return {};
+  const auto* seen = guests_.find(done.guest);
+  if (off && runs(seen) && !seen->defined) return {};
+  if (off && migration.sender_unknown && migration.job == Job::ordered &&
+      (seen == nullptr || (!seen->defined && seen->stopped == Stopped::none))) {
+    const auto* own = table_.find(done.guest);
+    if (own == nullptr || !copies_disks(*own)) return yield_sent(done.guest, turn);
+    // The copies may be incomplete.
+    migration.left = true;
+    migration.job = Job::failed;
+    return withdraw_offer(done.guest, why, turn);
+  }
   const auto* own = table_.find(done.guest);
   if (own != nullptr && table_.holds(*own) && is_committed(*own) && migration.job != Job::none) {
     const bool switched = has_run_at_destination(*own);
@@ -381,8 +393,11 @@ Migrator::Outcome Migrator::yield_sent(GuestId guest, Turn& turn) {
   hand_over.evacuates = false;
   if (migration.sent_as != Running::unknown)
     hand_over.paused = migration.sent_as == Running::paused;
+  // The destination resumes what has arrived in any case, but nobody starts it anew.
+  const bool doubted = migration.sender_unknown && !has_run_at_destination(*own);
+  if (doubted) migration.awaited_at = hand_over.other;
   auto* changed = table_.change(guest);
-  changed->wanted = Wanted::running;
+  changed->wanted = doubted ? Wanted::stopped : Wanted::running;
   mark_yielded(*changed, "handed over live to " + host_text(hand_over.other), turn.now.wall);
   changed->hand_over = hand_over;
   hand_disks_over(*changed, hand_over.other);
@@ -396,7 +411,7 @@ Migrator::Outcome Migrator::yield_sent(GuestId guest, Turn& turn) {
 }
 
 Migrator::Outcome Migrator::await_destination(GuestId guest, const Migration& migration,
-                                              Instant now) {
+                                              Turn& turn) {
   const auto* own = table_.find(guest);
   if (own != nullptr && own->phase != GuestPhase::yielded)
     return fail(guest, "it was given back to this host since");
@@ -415,12 +430,18 @@ Migrator::Outcome Migrator::await_destination(GuestId guest, const Migration& mi
   const auto sent_but = "all of it was sent, but " + host_text(to);
   const bool dead = there != nullptr && holder_is_dead(board_, *there);
   if (dead || (there != nullptr && there->entry->phase == GuestPhase::refused)) {
+    if (own->wanted == Wanted::stopped)
+      turn.note({Severity::error, "target", table_.self(), guest, RecoveryId{}, Step::none,
+                 own->name + " has not arrived at " + host_text(to) +
+                     ", and may have been migrated by hand: it is started nowhere",
+                 WallTime{}, Event::guest_shut_down});
     auto lost =
         fail(guest, sent_but + (dead ? " is dead" : " refused it: " + there->entry->reason));
     lost->lost_at_destination = true;
     return lost;
   }
-  if (now >= migration.deadline) return fail(guest, sent_but + " has not said yet that it runs");
+  if (turn.now.at >= migration.deadline)
+    return fail(guest, sent_but + " has not said yet that it runs");
   return {};
 }
 

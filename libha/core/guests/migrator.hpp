@@ -140,8 +140,9 @@ class Migrator {
     std::optional<Instant> stalls_at{};
     Instant host_stops_at{Instant::never()};
     Job job{Job::none};
-    bool left{false};    // libvirt has said that the guest has migrated
-    bool halted{false};  // it crashed or was paused by an I/O error during the job
+    bool left{false};            // libvirt has said that the guest has migrated
+    bool sender_unknown{false};  // a person's job may have sent it to some other host
+    bool halted{false};          // it crashed or was paused by an I/O error during the job
     // libvirt's events have shown it in post-copy here. Its answers may be ahead of them.
     bool seen_switched{false};
     bool ran_again{false};        // here, after the switch
@@ -166,7 +167,7 @@ class Migrator {
   Ticket locate(const GuestEntry& own, const Migration& migration, Turn& turn) const;
   Outcome supervise_post_copy(const GuestEntry& own, Migration& migration, Turn& turn);
   Outcome lose_guest(GuestId guest, const std::string& why, Turn& turn);
-  Outcome await_destination(GuestId guest, const Migration& migration, Instant now);
+  Outcome await_destination(GuestId guest, const Migration& migration, Turn& turn);
   static Outcome report_overdue(GuestId guest, Migration& migration, Instant now);
   Outcome on_job_done(const ActDone& done, Migration& migration, Turn& turn);
   Outcome conclude(const ActDone& done, bool witnessed, Turn& turn);

@@ -10,6 +10,7 @@
 #include "libha/core/base/local_formats.hpp"
 #include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/guest_orders.hpp"
+#include "libha/core/placement/filters.hpp"
 
 namespace wardom::core {
 namespace {
@@ -108,6 +109,7 @@ OperatorGuests::Progress OperatorGuests::start(Pending& pending, Turn& turn) {
   if (const auto* own = table_.find_held(guest)) return start_held(pending, *own, turn);
   if (auto taken = taken_elsewhere(guest)) return taken;
   if (reclaimer_.reclaim_now(guest, turn)) return std::nullopt;
+  if (auto no = why_definition_is_open(guest)) return no;
   const auto* record = record_of(guest);
   if (record == nullptr) return Outcome{kFailed, kNoLongerProtected};
   turn.note({Severity::notice, "operator", table_.self(), guest, RecoveryId{}, Step::none,
@@ -191,7 +193,8 @@ OperatorGuests::Progress OperatorGuests::stop_unheld(Pending& pending, Turn& tur
   const auto* newest = facts.newest();
   const bool ended = !is_active(newest->entry->phase) || holder_is_dead(board_, *newest);
   const bool stops = pending.command.verb == GuestVerb::stop;
-  const bool is_to_be_checked = stops && starter_.has_outdated_record(guest);
+  const bool is_to_be_checked =
+      stops && (starter_.has_outdated_record(guest) || recorder_.has_doubtful_copy(guest));
   if (stops && ended && newest->entry->wanted == Wanted::stopped && !is_to_be_checked)
     return Outcome{};
   if (const HostId writer = unfenced_writer(board_, guest); writer != kNoHost)
@@ -201,10 +204,11 @@ OperatorGuests::Progress OperatorGuests::stop_unheld(Pending& pending, Turn& tur
   if (const auto* unrecorded = board_.unrecorded_definition(guest))
     copy_definition(entry, *unrecorded);
   if (pending.defining || recorder_.awaits_definition(guest)) return std::nullopt;
-  if (facts.record()->host != table_.self() || recorder_.has_stale_copy(guest)) {
+  const auto* seen = guests_.find(guest);
+  const bool has_copy = seen != nullptr && (seen->defined || runs(seen));
+  if (facts.record()->host != table_.self() || recorder_.has_stale_copy(guest) ||
+      (is_to_be_checked && !has_copy)) {
     if (!state_known(guest)) return std::nullopt;
-    const auto* seen = guests_.find(guest);
-    const bool has_copy = seen != nullptr && (seen->defined || runs(seen));
     if ((has_copy || is_to_be_checked) && pending.defined != entry.xml)
       return replace_stale_definition(pending, entry, turn);
   }
@@ -236,6 +240,7 @@ OperatorGuests::Progress OperatorGuests::release(Pending& pending, Turn& turn) {
   const GuestId guest = pending.command.guest;
   if (requests_.contains(guest) || starter_.contains(guest) || reclaimer_.reclaim_now(guest, turn))
     return std::nullopt;
+  if (auto no = why_definition_is_open(guest)) return no;
   reclaimer_.leave_alone(guest, turn.now.at + kReleasedFor);
   const auto* own = table_.find_held(guest);
   if (own == nullptr) return table_.settled() ? Progress{Outcome{}} : std::nullopt;
@@ -281,9 +286,39 @@ void OperatorGuests::begin_stop(Pending& pending, const std::string& why, Turn& 
   else if (own.wanted == Wanted::running)
     own.anew = Anew::anywhere;
   own.failures = 0;
+  own.broke_apart = command.verb == GuestVerb::park && breaks_apart(own);
   pending.stopping = true;
   turn.note({Severity::notice, "operator", table_.self(), command.guest, RecoveryId{}, Step::none,
              own.name + " " + text});
+}
+
+// With a guest that runs, or that an earlier wave of the shutdown has stopped.
+bool OperatorGuests::breaks_apart(const GuestEntry& own) const {
+  const auto& groups = own.rules.apart;
+  const auto& labels = capacity_.settings().labels;
+  const auto zone = [&](HostId host) {
+    return labels.contains(host) ? zone_of(labels.at(host), own.rules.apart_by) : "";
+  };
+  const auto own_zone = zone(table_.self());
+  return !groups.empty() && std::ranges::any_of(board_.guests(), [&](const auto& one) {
+    const Claim* other = one.second.record();
+    if (one.first == own.guest || other == nullptr) return false;
+    const auto& entry = *other->entry;
+    return entry.wanted == Wanted::running &&
+           (entry.broke_apart ||
+            (entry.phase == GuestPhase::holding && !holder_is_dead(board_, *other))) &&
+           std::ranges::find_first_of(groups, entry.rules.apart) != groups.end() &&
+           (other->host == table_.self() || (!own_zone.empty() && zone(other->host) == own_zone));
+  });
+}
+
+OperatorGuests::Progress OperatorGuests::why_definition_is_open(GuestId guest) const {
+  if (!recorder_.has_doubtful_copy(guest)) return std::nullopt;
+  const auto& name = table_.find(guest)->name;
+  return Outcome{kRefused, "the definition of " + name + " on " + host_text(table_.self()) +
+                               " differs from its record, and may be from a backup; there, run " +
+                               "`wardomctl guest stop " + name + "` to go by the record, or " +
+                               "`wardomctl guest protect " + name + "` to go by that definition"};
 }
 
 // A saved guest would lose its memory, and one that was migrated by hand runs somewhere.

@@ -20,6 +20,7 @@
 #include "libha/core/guests/stopper.hpp"
 #include "libha/core/model/board.hpp"
 #include "libha/core/model/turn.hpp"
+#include "libha/core/placement/capacity.hpp"
 
 namespace wardom::core {
 
@@ -27,7 +28,8 @@ class OperatorGuests {
  public:
   OperatorGuests(const Board& board, OwnTable& table, const LocalGuests& guests,
                  ClaimRequests& requests, const Starter& starter, Stopper& stopper,
-                 const IdleGuests& idle, Reclaimer& reclaimer, const GuestRecorder& recorder)
+                 const IdleGuests& idle, Reclaimer& reclaimer, const GuestRecorder& recorder,
+                 const Capacity& capacity)
       : board_(board),
         table_(table),
         guests_(guests),
@@ -36,7 +38,8 @@ class OperatorGuests {
         stopper_(stopper),
         idle_(idle),
         reclaimer_(reclaimer),
-        recorder_(recorder) {}
+        recorder_(recorder),
+        capacity_(capacity) {}
 
   // The newest command about a guest fails an earlier one.
   void on_command(const GuestCommand& command, Turn& turn);
@@ -76,6 +79,8 @@ class OperatorGuests {
   Progress park(Pending& pending, Turn& turn);
   void begin_stop(Pending& pending, const std::string& why, Turn& turn);
   Progress why_not_yielded(const GuestEntry& own) const;
+  Progress why_definition_is_open(GuestId guest) const;
+  bool breaks_apart(const GuestEntry& own) const;
   Progress taken_elsewhere(GuestId guest) const;
   const GuestEntry* record_of(GuestId guest) const;
   bool state_known(GuestId guest) const;
@@ -90,6 +95,7 @@ class OperatorGuests {
   const IdleGuests idle_;
   Reclaimer& reclaimer_;
   const GuestRecorder& recorder_;
+  const Capacity& capacity_;
   std::map<GuestId, Pending> pending_;
 };
 

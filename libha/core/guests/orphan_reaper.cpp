@@ -93,8 +93,9 @@ void OrphanReaper::remove_definition(const GuestSeen& seen, const Claim& owner, 
                  "); it is kept as /var/lib/wardom/definitions/" + to_uuid(seen.guest) + ".xml"});
 }
 
-// Of a retired host whose id is used again.
+// Of a removed host whose id is used again. The leading decision tells whether it kept records.
 void OrphanReaper::drop_void_entries() {
+  if (board_.leading_decision() == nullptr) return;
   const auto is_void = [&](const GuestEntry& entry) {
     return !table_.owns(entry) && board_.is_void(table_.self(), entry);
   };

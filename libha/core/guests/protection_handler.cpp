@@ -60,8 +60,7 @@ void ProtectionHandler::on_protect(const Protect& protect, HostId decider, Turn&
 // The host whose record would be replaced by what is left of an earlier stay here, or kNoHost.
 HostId ProtectionHandler::later_holder(const GuestEntry& offered) const {
   const auto* own = table_.find(offered.guest);
-  const auto* facts = find_guest_facts(board_, offered.guest);
-  const auto* record = facts == nullptr ? nullptr : facts->record();
+  const auto* record = find_record(board_, offered.guest);
   if (offered.wanted == Wanted::running || record == nullptr || record->host == table_.self())
     return kNoHost;
   const auto& newer = *record->entry;

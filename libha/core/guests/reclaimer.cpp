@@ -100,10 +100,10 @@ void Reclaimer::yield_earlier_boots(Turn& turn) {
   }
 }
 
-// Once it is held, its definition here is recorded, so one that is known to be stale goes first.
+// Once it is held, its definition here is recorded, so one that may be stale goes first.
 bool Reclaimer::is_unowned(const GuestEntry& own) const {
   return !table_.owns(own) && !requests_.contains(own.guest) && !left_alone_.contains(own.guest) &&
-         is_off_here(own) && !recorder_.is_proved_stale(own);
+         is_off_here(own) && !recorder_.is_copy_rejected(own);
 }
 
 // It is off on purpose, and no host has had it since.
@@ -111,6 +111,11 @@ bool Reclaimer::was_last_here(const GuestEntry& own) const {
   if (own.wanted != Wanted::stopped || own.manager != Manager::wardom || own.xml.empty() ||
       had_by(own) == Generation{} || starter_.contains(own.guest))
     return false;
+  if (own.hand_over)
+    if (const auto* there =
+            find_claim(board_, own.guest, own.hand_over->other, own.hand_over->generation);
+        there != nullptr && is_active(there->entry->phase) && !holder_is_dead(board_, *there))
+      return false;
   const auto* newest = find_newest_claim(board_, own.guest);
   return newest != nullptr && newest->host == table_.self() &&
          newest->entry->generation == own.generation;

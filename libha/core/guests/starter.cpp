@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/detect/outdated_record.hpp"
 #include "libha/core/guests/board_queries.hpp"
@@ -30,22 +31,12 @@ bool may_have_arrived(const GuestEntry* claim) {
          claim->hand_over->done;
 }
 
-std::string outdated_record_reason(const Claim& record) {
-  const auto& name = record.entry->name;
-  return "it was changed on " + host_text(record.host) +
-         " while that could not be recorded; boot that host and start its wardomd, or " +
-         (record.entry->manager == Manager::wardom
-              ? "run `wardomctl guest stop " + name + "` and check its definition"
-              : "name its current disks in the resource's XML file, `virsh define` that, and run "
-                "`wardomctl guest protect " +
-                    name + "` and then `guest unprotect`");
-}
-
 }  // namespace
 
 Starter::Starter(const Evidence& evidence, Board& board, OwnTable& table, LocalGuests& guests,
                  KillList& kill_list, const LateWrites& late_writes, GuestRecorder& recorder,
-                 ClaimRequests& requests, const LockReleaseGate& gate, unsigned parallel_starts)
+                 ClaimRequests& requests, const LockReleaseGate& gate,
+                 const TargetSettings& settings)
     : evidence_(evidence),
       board_(board),
       table_(table),
@@ -57,7 +48,8 @@ Starter::Starter(const Evidence& evidence, Board& board, OwnTable& table, LocalG
       gate_(gate),
       checker_(evidence, board, table),
       writer_(board, table),
-      parallel_starts_(parallel_starts) {}
+      parallel_starts_(settings.parallel_starts),
+      other_domains_(settings.other_domains) {}
 
 void Starter::on_table_loaded(Instant now) {
   for (const auto& entry : table_.entries()) {
@@ -75,6 +67,7 @@ void Starter::on_table_loaded(Instant now) {
     pending.step = Unsettled{};
     // Any other claim may be of a guest that ran before it was claimed.
     if (!incoming && !entry.recovery.is_zero()) pending.watch = watch_of(entry, now);
+    pending.unconfirmed = other_domains_ && !incoming && !pending.watch && !entry.renews;
     starts_[entry.guest] = std::move(pending);
   }
 }
@@ -103,6 +96,7 @@ void Starter::take_assignments(Turn& turn) {
     const auto* own = table_.find(assignment.guest);
     if (own != nullptr && own->generation >= assignment.generation) continue;
     if (own == nullptr && table_.entries().size() >= kMaxGuestsPerHost) continue;  // no room
+    if (assignment.cause == Cause::start && has_lost_change(assignment.guest)) continue;
     begin_claim(assignment, turn);
   }
 }
@@ -158,8 +152,51 @@ void Starter::claim_after_listing(const Assignment& assignment, Turn& turn) {
 
 void Starter::write_claim(const Assignment& assignment, GuestEntry claim, Turn& turn) {
   starts_.erase(assignment.guest);
-  if (writer_.write(assignment, std::move(claim), turn))
-    starts_[assignment.guest] = PendingStart{assignment, Claiming{table_.revision()}};
+  const auto* record = find_record(board_, assignment.guest);
+  // The host of a first claim may have died before its confirmation.
+  const bool was_held = record != nullptr && had_by(*record->entry) != Generation{} &&
+                        (record->entry->phase != GuestPhase::claimed || record->entry->renews);
+  if (!writer_.write(assignment, std::move(claim), turn)) return;
+  auto& pending = starts_[assignment.guest] = {assignment, Claiming{table_.revision()}};
+  pending.unconfirmed = other_domains_ && !(was_held && table_.find(assignment.guest)->renews);
+}
+
+std::vector<const GuestEntry*> Starter::unconfirmed() const {
+  std::vector<const GuestEntry*> claims;
+  for (const auto& [guest, pending] : starts_)
+    if (pending.unconfirmed && (std::holds_alternative<Checking>(pending.step) ||
+                                std::holds_alternative<Unsettled>(pending.step)))
+      if (const auto* own = table_.find(guest)) claims.push_back(own);
+  return claims;
+}
+
+// Earlier releases do not mark which claims are first ones, so a doubt ends no inherited claim.
+void Starter::on_owners(const OwnersRead& read, Turn& turn) {
+  const auto* own = table_.find(read.guest);
+  if (std::ranges::count(unconfirmed(), own) == 0 || own->generation != read.generation) return;
+  auto& pending = starts_.at(read.guest);
+  if (read.unreadable && pending.inherited) return;
+  pending.unconfirmed = false;
+  if (read.objection.empty()) return;
+  if (!own->renews || pending.assignment.cause == Cause::protect)
+    withdraw_protection(read.guest, read.objection, turn);
+  else
+    refuse(read.guest, pending, read.objection, turn);
+}
+
+// A transient guest's unrecorded change ends with its host's boot.
+bool Starter::has_lost_change(GuestId guest) const {
+  const auto* record = find_record(board_, guest);
+  const auto* seen = guests_.find(guest);
+  return record != nullptr && record->host == table_.self() && is_active(record->entry->phase) &&
+         !table_.is_mine(*record->entry) && (seen == nullptr || !seen->defined) &&
+         has_outdated_record(guest);
+}
+
+void Starter::fail_outdated_starts(Turn& turn) {
+  for (auto at = requests_.all().begin(); at != requests_.all().end();)
+    if (const GuestId guest = (at++)->first; guests_.connected() && has_lost_change(guest))
+      requests_.fail_start(guest, checker_.outdated_objection(*find_record(board_, guest)), turn);
 }
 
 // A host's beats announce each write of its table. The table of a host that is not heard has to be
@@ -247,8 +284,8 @@ bool Starter::has_turn(const PendingStart& pending, Instant now) const {
     const auto* starting = std::get_if<Starting>(&other.step);
     const bool begun = (starting != nullptr && now - starting->since < kLongestUsualStart) ||
                        (listing != nullptr && !listing->before_claim);
-    const bool first = std::holds_alternative<Checking>(other.step) && own != nullptr &&
-                       theirs != nullptr && rank(*theirs) < rank(*own);
+    const bool first = std::holds_alternative<Checking>(other.step) && !other.unconfirmed &&
+                       own != nullptr && theirs != nullptr && rank(*theirs) < rank(*own);
     if (begun || first) ++ahead;
   }
   return ahead < parallel_starts_;
@@ -271,7 +308,8 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
   const bool for_pacemaker = (cause == Cause::start || cause == Cause::migrate) &&
                              claimed != nullptr && claimed->manager == Manager::pacemaker &&
                              !may_have_arrived(claimed);
-  const bool waits = board_.leading_decision() == nullptr || (for_pacemaker && !gated.empty()) ||
+  const bool waits = pending.unconfirmed || board_.leading_decision() == nullptr ||
+                     (for_pacemaker && !gated.empty()) ||
                      (cold && gated.empty() && !has_turn(pending, turn.now.at)) ||
                      (may_have_arrived(table_.find(guest)) && !guests_.responsive());
   if (std::exchange(checking.waited, waits) && !waits) {
@@ -316,7 +354,7 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
   // Pacemaker's start defines a guest that it has stopped.
   if (cause == Cause::start && record != nullptr && record->host != table_.self() &&
       (by_operator || record->entry->phase == GuestPhase::holding) && has_outdated_record(guest))
-    return refuse(guest, pending, outdated_record_reason(*record), turn);
+    return refuse(guest, pending, checker_.outdated_objection(*record), turn);
   if (!guests_.responsive())
     return refuse(guest, pending, "libvirt does not answer on this host", turn);
   // What has arrived has its locks, and was let in by this check.
@@ -339,6 +377,7 @@ void Starter::check_inherited(GuestId guest, PendingStart& pending, Turn& turn) 
   if (own->phase == GuestPhase::claimed_incoming)
     return check_inherited_arrival(guest, pending, turn);
   if (runs(guests_.find(guest))) {
+    if (pending.unconfirmed) return;
     hold(guest, turn);
     recorder_.read_definition(guest);
   } else if (own->wanted == Wanted::stopped) {
@@ -773,8 +812,13 @@ void Starter::withdraw_protection(GuestId guest, const std::string& reason, Turn
 void Starter::conclude(GuestId guest, GuestPhase phase, const std::string& reason, Turn& turn) {
   const bool replied = step_of<Cancelling>(guest) != nullptr;
   const auto ended = starts_.extract(guest);
+  const auto* own = table_.find(guest);
+  const bool leaves_nothing = ended && ended.mapped().unconfirmed && own != nullptr &&
+                              !own->renews &&
+                              (!ended.mapped().inherited || board_.level() >= kFourthLevel);
   if (!writer_.conclude(guest, phase, reason, turn)) return;
-  if (phase == GuestPhase::refused && ended && ended.mapped().was_off)
+  if (leaves_nothing) table_.change(guest)->xml.clear();
+  if (phase == GuestPhase::refused && ended && (ended.mapped().was_off || leaves_nothing))
     table_.change(guest)->wanted = Wanted::stopped;
   if (phase == GuestPhase::holding)
     timeouts_.erase(guest);
@@ -791,9 +835,8 @@ std::set<GuestId> Starter::guests() const {
 }
 
 bool Starter::has_outdated_record(GuestId guest) const {
-  const auto* facts = find_guest_facts(board_, guest);
-  return facts != nullptr && facts->record() != nullptr &&
-         is_outdated(evidence_, board_, *facts->record());
+  const auto* record = find_record(board_, guest);
+  return record != nullptr && is_outdated(evidence_, board_, *record);
 }
 
 bool Starter::is_draining(GuestId guest) const {

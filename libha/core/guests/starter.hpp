@@ -37,6 +37,7 @@
 #include "libha/core/guests/start_watch.hpp"
 #include "libha/core/model/board.hpp"
 #include "libha/core/model/problem.hpp"
+#include "libha/core/model/target_settings.hpp"
 #include "libha/core/model/turn.hpp"
 
 namespace wardom::core {
@@ -49,7 +50,7 @@ class Starter {
  public:
   Starter(const Evidence& evidence, Board& board, OwnTable& table, LocalGuests& guests,
           KillList& kill_list, const LateWrites& late_writes, GuestRecorder& recorder,
-          ClaimRequests& requests, const LockReleaseGate& gate, unsigned parallel_starts);
+          ClaimRequests& requests, const LockReleaseGate& gate, const TargetSettings& settings);
 
   // Takes over the claims that an earlier daemon of this boot left unfinished. None of them is
   // started: that daemon's refusal may be on its way to the volume, and another host's start may
@@ -67,6 +68,7 @@ class Starter {
   // For any answer of libvirt that may belong to a kill or an abort.
   void on_cancel_done(const ActDone& done, Turn& turn);
   void on_images(const ImagesCreated& created, Turn& turn);
+  void on_owners(const OwnersRead& read, Turn& turn);
   void on_hook(const HookAllowed& allowed, Instant now);
   void on_libvirt_back(Instant now);
   void on_libvirt_disconnected(Instant now);
@@ -74,6 +76,8 @@ class Starter {
   void on_machine_stops() { machine_stops_ = true; }
   bool machine_stops() const { return machine_stops_; }
 
+  // Before the requests go to the decider: a claim would replace the record that is outdated.
+  void fail_outdated_starts(Turn& turn);
   // Refuses a pending start, after a kill where one is needed. A protection is left to finish.
   void cancel(GuestId guest, const std::string& reason, Turn& turn);
   // Refuses an unfinished claim at once. Only for a guest that is known to be gone.
@@ -85,6 +89,8 @@ class Starter {
   bool empty() const { return starts_.empty(); }
   bool contains(GuestId guest) const { return starts_.contains(guest); }
   std::set<GuestId> guests() const;
+  // Stored claims that wait for on_owners().
+  std::vector<const GuestEntry*> unconfirmed() const;
   // Between two attempts: no QEMU of the guest exists, and none is ordered.
   bool awaits_image_lock(GuestId guest) const { return step_of<Locked>(guest) != nullptr; }
   // Its QEMU is gone, and its refusal only waits for writes in flight.
@@ -157,6 +163,9 @@ class Starter {
     std::optional<StartWatch> watch{};
     bool was_off{false};     // on purpose, before an operator's start: a refusal leaves it so
     bool has_images{false};  // created here, for an arrival whose disks are copied
+    // Another domain may have claimed the guest at the same time. Each reads the other's tables
+    // after its own write, so at least one sees the other (decision 0070).
+    bool unconfirmed{false};
   };
 
   template <class State>
@@ -165,6 +174,7 @@ class Starter {
     return found == starts_.end() ? nullptr : std::get_if<State>(&found->second.step);
   }
 
+  bool has_lost_change(GuestId guest) const;
   void take_assignments(Turn& turn);
   void begin_claim(const Assignment& assignment, Turn& turn);
   void claim_after_listing(const Assignment& assignment, Turn& turn);
@@ -212,6 +222,7 @@ class Starter {
   const ClaimChecker checker_;
   ClaimWriter writer_;
   const unsigned parallel_starts_;
+  const bool other_domains_;
   bool machine_stops_{false};
   std::map<GuestId, PendingStart> starts_;
   std::map<GuestId, unsigned> timeouts_;  // of starts since the guest last ran here

@@ -16,6 +16,8 @@ constexpr Duration kLateShutdown = std::chrono::minutes{30};
 // libvirt needs up to 40 s to end a QEMU that waits for its disks.
 constexpr Duration kLateKill = std::chrono::seconds{45};
 constexpr Duration kAwaitedStoreInterval = std::chrono::seconds{1};
+// For a store that cannot even be looked up. One that is silent is known to be within 30 s.
+constexpr Duration kStoreProbeTimeout = std::chrono::seconds{45};
 
 // It does not run here any more, and a stop would kill it at its destination.
 bool has_left_by_post_copy(const GuestEntry& own, const GuestSeen* seen) {
@@ -184,6 +186,7 @@ bool Stopper::advance(GuestId guest, StopSequence& sequence, bool isolated, Turn
       step->asked = order_act(Act::kill, *table_.find(guest), turn).ticket;
   }
   auto* step = std::get_if<Draining>(&sequence.step);
+  if (step != nullptr && awaits_probes(guest, plan, *step, now)) return false;
   if (step != nullptr && !plan.keeps && late_writes_.awaited_store(guest) != nullptr) {
     // The store may answer at any time before the next check.
     plan.writes_late = true;
@@ -193,6 +196,27 @@ bool Stopper::advance(GuestId guest, StopSequence& sequence, bool isolated, Turn
   return step != nullptr && !recorder_.awaits_definition(guest) &&
          late_writes_.drained(step->drain, plan.writes_late, now) &&
          finish(guest, plan, step->how, turn);
+}
+
+bool Stopper::awaits_probes(GuestId guest, StopPlan& plan, Draining& step, Instant now) const {
+  if (!step.unprobed_since) return false;
+  if (!plan.keeps && !late_writes_.stores_answered(guest, *step.unprobed_since)) {
+    step.drain.next = *step.unprobed_since + kStoreProbeTimeout;
+    if (guests_.store_wait(guest) == nullptr && now < step.drain.next) return true;
+    plan.writes_late = true;
+    step.drain = {now};
+  }
+  step.unprobed_since.reset();
+  return false;
+}
+
+std::map<GuestId, Instant> Stopper::ended_guests() const {
+  std::map<GuestId, Instant> ended;
+  for (const auto& [guest, sequence] : sequences_)
+    if (const auto* step = std::get_if<Draining>(&sequence.step);
+        step != nullptr && step->unprobed_since)
+      ended[guest] = *step->unprobed_since;
+  return ended;
 }
 
 // The last moment at which nothing has been done to the guest, so the stop can be called off.

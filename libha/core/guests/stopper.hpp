@@ -96,6 +96,8 @@ class Stopper {
   bool empty() const { return sequences_.empty(); }
   // Its QEMU is gone, and its yield only waits for writes in flight.
   bool is_draining(GuestId guest) const;
+  // As Member::ended_guests().
+  std::map<GuestId, Instant> ended_guests() const;
   std::size_t stops_for_maintenance() const;
   Instant next_deadline() const;
   void add_problems(std::vector<Problem>& list) const;
@@ -117,6 +119,7 @@ class Stopper {
   struct Draining {
     std::string how;
     WriteDrain drain;
+    std::optional<Instant> unprobed_since{drain.gone};  // none: the state of its stores is known
   };
   struct StopSequence {
     StopPlan plan;
@@ -146,6 +149,7 @@ class Stopper {
   void resume_called_off_stop(const GuestSeen& seen, Instant now);
   const char* why_spared(const GuestEntry& own, const StopSequence& sequence) const;
   void shut_down(GuestId guest, StopSequence& sequence, ShuttingDown& step, Turn& turn);
+  bool awaits_probes(GuestId guest, StopPlan& plan, Draining& step, Instant now) const;
   bool finish(GuestId guest, const StopPlan& plan, const std::string& how, Turn& turn);
 
   const Timing& timing_;

@@ -14,13 +14,13 @@ Target::Target(const Evidence& evidence, Board& board, const Capacity& capacity,
     : table_(evidence, board),
       guests_(evidence.self()),
       kill_list_(table_, guests_),
-      late_writes_(evidence, table_, guests_, kill_list_),
+      late_writes_(evidence, table_, guests_, kill_list_, settings.probes_stores),
       recorder_(board, table_, guests_, settings.failures),
       requests_(board, table_, guests_),
       releaser_(evidence, board, table_),
       gate_(evidence, board, table_),
       starter_(evidence, board, table_, guests_, kill_list_, late_writes_, recorder_, requests_,
-               gate_, settings.parallel_starts),
+               gate_, settings),
       stopper_(evidence.timing(), board, table_, guests_, late_writes_, starter_, recorder_,
                settings.isolation),
       pacemaker_(evidence.timing(), table_, guests_, late_writes_, requests_, starter_, stopper_),
@@ -39,7 +39,7 @@ Target::Target(const Evidence& evidence, Board& board, const Capacity& capacity,
       relinquisher_(evidence.timing(), board, table_, guests_, starter_, stopper_, idle()),
       reclaimer_(board, table_, guests_, requests_, starter_, recorder_),
       operator_(board, table_, guests_, requests_, starter_, stopper_, idle(), reclaimer_,
-                recorder_),
+                recorder_, capacity),
       protection_(board, table_, guests_, requests_, starter_),
       commands_(table_, moves_.evacuator, health_.own) {}
 
@@ -52,6 +52,7 @@ void Target::tick(bool volume_ok, std::optional<Duration> isolated, Turn& turn) 
   pacemaker_.expire_stops(turn);
   operator_.expire(turn);
   queue_.expire(turn);
+  starter_.fail_outdated_starts(turn);
   requests_.tick(starter_.guests(), turn);
   pacemaker_.follow_volume(volume_ok, turn);
 
@@ -311,6 +312,7 @@ std::vector<Problem> Target::problems(Instant now) const {
   stopper_.add_problems(list);
   pacemaker_.add_problems(list);
   reaper_.add_problems(list);
+  recorder_.add_problems(list);
   add_finding_problems(table_.board(), list);
   moves_.evacuator.add_problems(list);
   return list;

@@ -86,6 +86,9 @@ class Target {
   void on_disks(const DisksWaiting& waiting) { guests_.on_disks(waiting); }
   void on_up(const GuestUp& up) { recorder_.record_up(up); }
   void on_images(const ImagesCreated& created, Turn& turn) { starter_.on_images(created, turn); }
+  void on_owners(const OwnersRead& read, Turn& turn) { starter_.on_owners(read, turn); }
+  std::vector<const GuestEntry*> unconfirmed_claims() const { return starter_.unconfirmed(); }
+  std::map<GuestId, Instant> ended_guests() const { return stopper_.ended_guests(); }
 
   // From wardom-health.
   void on_health(const HostHealth& report, Turn& turn) { health_.own.on_report(report, turn); }

@@ -5,6 +5,7 @@
 
 #include "libha/core/base/digest.hpp"
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/lease/vote_statement.hpp"
 
 namespace wardom::core {
 namespace {
@@ -13,6 +14,8 @@ namespace {
 constexpr Duration kVoteAgain = std::chrono::milliseconds{200};
 // A read of the ballots that left a doubt is repeated after this.
 constexpr Duration kReadAgain = std::chrono::milliseconds{200};
+
+static_assert(counted_by_two_clocks(kDeviceTimeoutMax * 3 / 2 + kSyncTimeoutMax) <= kLongestVote);
 
 std::string ring_text(const RingId& ring) {
   return "ring " + std::to_string(ring.node) + "." + std::to_string(ring.sequence);
@@ -215,7 +218,9 @@ std::vector<Vote> QuorumVote::tick(const VoteStanding& standing, Turn& turn) {
   const bool casting = ring_->cast.value_or(false);
   const bool due = !ring_->cast || now >= next_poll_;
   const bool wants = due || (found.reads && !casting);
-  const bool asks = wants && found.kind != Kind::yes && standing.able;
+  // In a large domain a new owner is learnt of as without the device (decision 0076).
+  const bool asks = wants && found.kind != Kind::yes && standing.able &&
+                    (found.reads || !board_.is_large() || !board_.ballots_known());
   if (asks) ask(now);
   switch (found.kind) {
     case Kind::yes:

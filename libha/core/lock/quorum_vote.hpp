@@ -109,6 +109,8 @@ class QuorumVote {
   // What the own slot is to state from now on. none: what stands there stays, since a daemon that
   // ran here before may have cast under it.
   std::optional<LockVersion> states() const { return declaration_.wanted(); }
+  // For how long after this daemon's end that has to stay there.
+  Duration states_for() const { return counted_by_two_clocks(declaration_.lasts()); }
   bool is_set() const { return device_.has_value(); }
   // The newest ring, while this host is registered there; null: no such ring.
   const RingFormed* ring() const { return device_ && ring_ ? &ring_->formed : nullptr; }

@@ -40,6 +40,8 @@ class VoteDeclaration {
   std::optional<Instant> covers_since(LockVersion version) const;
   // on_taken() with this ticket may change the declaration.
   bool awaits(Ticket ticket) const { return first_no_.has_value() || raises(ticket); }
+  // How long a vote of this host may count.
+  Duration lasts() const { return lasts_; }
   // Of the last ordered vote; 0: it was "no".
   LockVersion cast_under() const { return cast_under_; }
 

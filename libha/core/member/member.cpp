@@ -70,6 +70,8 @@ Member::Member(MemberSettings settings)
       fences_(std::make_unique<FenceExchange>(settings_, evidence_, board_, *lease_, *target_)),
       beats_(std::make_unique<BeatSender>(settings_.timing)) {
   for (const auto& [host, guid] : settings_.bmc_guids) evidence_.expect_bmc_guid(host, guid);
+  for (const auto& [host, address] : settings_.bmc_names)
+    if (evidence_.has(host)) evidence_.set_bmc_address(host, address);
 }
 
 Member::~Member() = default;
@@ -164,8 +166,7 @@ void Member::resume_after_stall(Turn& turn) {
 
 // The pace comes first: it sets how old a read of the slots may be.
 void Member::observe(Instant now) {
-  volume_->set_pace(election_->last_view(), target_->busy() || quorum_.waits_for_slots(), now,
-                    quorum_.is_set());
+  volume_->set_pace(election_->last_view(), target_->busy() || quorum_.waits_for_slots(), now);
   grants_->follow_directory(now);
   evidence_.on_tick(now);
   if (const bool fit = volume_->may_time(now); fit || !evidence_.resumes(now))
@@ -294,6 +295,7 @@ Publish Member::make_slot_content(const Beat& beat, Instant now) const {
   slot.load = beat.load;
   slot.unasked = grants_->dead_proposers();
   slot.votes_under = quorum_.states();
+  slot.vote_lasts = quorum_.states_for();
   if (lease_->released() && target_->gave_all_up()) slot.yielded = lease_->incarnation();
   slot.level = lease_->stored_level();
   slot.speaks = settings_.speaks;
@@ -547,6 +549,8 @@ void Member::take(const GuestProbed& probed, Turn& turn) { target_->on_probed(pr
 void Member::take(const DisksWaiting& waiting, Turn&) { target_->on_disks(waiting); }
 void Member::take(const GuestUp& up, Turn&) { target_->on_up(up); }
 void Member::take(const ImagesCreated& created, Turn& turn) { target_->on_images(created, turn); }
+void Member::take(const OwnersRead& read, Turn& turn) { target_->on_owners(read, turn); }
+void Member::take(const TablesRecalled& recalled, Turn&) { self_fence_->recall(recalled.tables); }
 void Member::take(const ActDone& done, Turn& turn) { target_->on_done(done, turn); }
 void Member::take(const HookAllowed& allowed, Turn& turn) { target_->on_hook(allowed, turn); }
 
@@ -757,6 +761,10 @@ HostId Member::last_recorded_on(GuestId guest) const {
 
 std::set<std::string> Member::needs() const { return needs_of_guests(board_); }
 const HostTable& Member::own_table() const { return target_->table(); }
+std::vector<const GuestEntry*> Member::unconfirmed_claims() const {
+  return target_->unconfirmed_claims();
+}
+std::map<GuestId, Instant> Member::ended_guests() const { return target_->ended_guests(); }
 std::vector<GuestId> Member::guests_with_local_disks() const {
   std::vector<GuestId> found;
   for (const auto& [guest, facts] : board_.guests())
@@ -774,9 +782,9 @@ std::vector<QueuedMigration> Member::migration_queue(Instant now) const {
   return target_->migrations().view(now);
 }
 
-// Below format level 3 a record does not tell whether it is newer than an announcement.
 bool Member::has_recorded_all() const { return target_->has_recorded_all(); }
 
+// Below format level 3 a record does not tell whether it is newer than an announcement.
 std::vector<UnrecordedDefinition> Member::unrecorded_definitions() const {
   return level() >= kThirdLevel ? target_->unrecorded() : std::vector<UnrecordedDefinition>{};
 }

@@ -180,6 +180,10 @@ class Member {
   std::set<std::string> needs() const;
   // What this host records of its own guests on the volume, or is about to.
   const HostTable& own_table() const;
+  // Stored claims that wait for OwnersRead.
+  std::vector<const GuestEntry*> unconfirmed_claims() const;
+  // The guests whose yield waits for a probe of their stores, each with when its QEMU was gone.
+  std::map<GuestId, Instant> ended_guests() const;
   // Those of its definitions that are not on the volume yet.
   std::vector<UnrecordedDefinition> unrecorded_definitions() const;
   // Every definition has been read from libvirt, and is on the volume.
@@ -247,6 +251,8 @@ class Member {
   void take(const GuestProbed& probed, Turn& turn);
   void take(const DisksWaiting& waiting, Turn& turn);
   void take(const ImagesCreated& created, Turn& turn);
+  void take(const OwnersRead& read, Turn& turn);
+  void take(const TablesRecalled& recalled, Turn& turn);
   void take(const ActDone& done, Turn& turn);
   void take(const HookAllowed& allowed, Turn& turn);
   void take(const ReadRecords&, Turn&) { board_.want_all(); }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/decider/decider.hpp"
 #include "libha/core/detect/outage.hpp"
@@ -18,6 +19,15 @@ constexpr const char* kOtherMembers =
     "its wardom.toml names other hosts or addresses than this host's";
 constexpr const char* kOtherFile =
     "its wardom.toml is not the same file as this host's, though both name the same hosts";
+
+// They would count again in the directory. An earlier release never removes them.
+bool has_entries_to_remove(const MemberEvidence& member, const Board& board) {
+  const auto& beat = member.beats.newest;
+  return beat && beat->speaks.newest >= kFourthLevel &&
+         std::ranges::any_of(board.table(member.host).record.guests, [&](const GuestEntry& entry) {
+           return board.is_void(member.host, entry);
+         });
+}
 
 }  // namespace
 
@@ -95,7 +105,8 @@ std::vector<Proposer> Membership::wanted_directory(const Decider& decider, Insta
   // New members get the room that is left: a ballot with a larger directory cannot be written.
   for (HostId host : settings_.members)
     if (!board_.in_directory(host) && wanted.size() < kMaxProposers &&
-        (host == settings_.self || evidence_.of(host).heard(now, settings_.timing)))
+        (host == settings_.self || evidence_.of(host).heard(now, settings_.timing)) &&
+        !has_entries_to_remove(evidence_.of(host), board_))
       wanted.push_back({host, false, 1});
   std::ranges::sort(wanted, {}, &Proposer::host);
   return wanted;

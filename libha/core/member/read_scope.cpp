@@ -4,9 +4,9 @@
 
 namespace wardom::core {
 
-void ReadScope::update(const LockView& lock, bool watching, bool needs_all) {
+void ReadScope::update(const LockView& lock, bool watching) {
   const bool first_in_line = lock.ahead && lock.place < kWatchingPlaces;
-  whole_ = lock.mine || needs_all || (watching && first_in_line);
+  whole_ = lock.mine || (watching && first_in_line);
 }
 
 std::size_t ReadScope::sweep_rounds() const {

@@ -20,8 +20,8 @@ class ReadScope {
 
   ReadScope(const Evidence& evidence, const Board& board) : evidence_(evidence), board_(board) {}
 
-  // watching: this host reads at every disk interval. needs_all: whatever its place in line.
-  void update(const LockView& lock, bool watching, bool needs_all);
+  // watching: this host reads at every disk interval.
+  void update(const LockView& lock, bool watching);
   // Everybody's cells are read each time.
   [[nodiscard]] bool whole() const { return whole_ || !board_.is_large(); }
   // So many calls of sweep_slots() or sweep_ballots() cover the domain.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <iterator>
 #include <set>
 #include <string>
 #include <utility>
@@ -23,9 +24,16 @@ bool has_storage_fault(const Beat& beat, const Board& board) {
          (beat.outage.disks_wait && std::ranges::none_of(missing, need::is_storage));
 }
 
+bool places_any(const std::vector<Seeker>& seekers, const std::vector<Candidate>& hosts,
+                const PlacementPolicy& policy) {
+  return std::ranges::any_of(place(seekers, hosts, policy),
+                             [](const Place& one) { return one.target != kNoHost; });
+}
+
 }  // namespace
 
 void SelfFencePolicy::tick(bool held, Instant now) {
+  if (target_.loaded()) recalled_.clear();
   // Storage that returns for a moment has not ended the outage.
   if (now - late_at_ > settings_.timing.feed_window) common_ = false;
   Reason reason = Reason::not_alone;
@@ -95,18 +103,44 @@ bool SelfFencePolicy::knows_its_guests() const {
   return target_.loaded() || !board_.table(settings_.self).record.guests.empty();
 }
 
-// No disk is probed then, so only the storage network tells.
+const HostTable& SelfFencePolicy::recalled(HostId host) const {
+  static const HostTable kUnknown;
+  return recalled_.contains(host) ? recalled_.at(host) : kUnknown;
+}
+
+// The board is empty then, so this goes by beats and by the keeper's copies.
 SelfFencePolicy::Reason SelfFencePolicy::weigh_blindly(Instant now) const {
-  const bool runs_some = std::ranges::any_of(lease_.joined().listed, [&](const ListedGuest& one) {
-    return runs(target_.seen(one.guest));
-  });
-  if (!runs_some || evidence_.fresh_on(Link::storage, now).count() > 1) return Reason::disks_work;
-  const bool taken = std::ranges::any_of(evidence_.members(), [&](HostId host) {
+  const auto& own = recalled(settings_.self).guests;
+  std::vector<Seeker> seekers;
+  for (const auto& one : lease_.joined().listed) {
+    if (!runs(target_.seen(one.guest))) continue;
+    const auto entry = std::ranges::find(own, one.guest, &GuestEntry::guest);
+    const bool probed = entry != own.end();
+    if (probed ? !has_lost_disks(one.guest, now)
+               : evidence_.fresh_on(Link::storage, now).count() > 1)
+      return Reason::disks_work;
+    seekers.push_back(probed ? capacity_.seeker(*entry, *entry) : Seeker{});
+  }
+  if (seekers.empty()) return Reason::disks_work;
+  std::vector<Candidate> hosts;
+  const auto& placing = capacity_.settings();
+  for (const HostId host : evidence_.members()) {
     const auto* beat = beat_of(host, now);
-    return beat != nullptr && beat->volume_ok && beat->hypervisor_ok && !beat->outage.takes_none &&
-           !has_storage_fault(*beat, board_);
-  });
-  return taken ? Reason::restart_helps : Reason::no_taker;
+    if (beat == nullptr || !beat->volume_ok || !beat->hypervisor_ok || beat->outage.takes_none ||
+        has_storage_fault(*beat, board_))
+      continue;
+    auto& candidate = hosts.emplace_back();
+    candidate.host = host;
+    candidate.load = beat->load;
+    if (placing.labels.contains(host)) candidate.labels = placing.labels.at(host);
+    candidate.offers = recalled(host).offers;
+    candidate.missing = recalled(host).missing;
+    for (const auto& entry : recalled(host).guests) {
+      candidate.held_mib += need_mib(entry.memory_kib);
+      std::ranges::copy(entry.rules.apart, std::back_inserter(candidate.apart));
+    }
+  }
+  return places_any(seekers, hosts, placing.policy) ? Reason::restart_helps : Reason::no_taker;
 }
 
 // Also those that it has given up without being able to record that.
@@ -182,8 +216,7 @@ bool SelfFencePolicy::another_takes(const std::vector<const GuestEntry*>& guests
   for (const auto* entry : guests)
     groups.introduce(seekers.emplace_back(capacity_.seeker(*entry, *entry)),
                      capacity_.settings().labels);
-  return std::ranges::any_of(place(seekers, hosts, capacity_.settings().policy),
-                             [](const Place& one) { return one.target != kNoHost; });
+  return places_any(seekers, hosts, capacity_.settings().policy);
 }
 
 // After an outage in common, TCP and NFS bring the hosts back minutes apart. Disks that have

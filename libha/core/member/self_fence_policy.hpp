@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -29,6 +30,7 @@ class SelfFencePolicy {
         target_(target),
         capacity_(capacity) {}
 
+  void recall(const std::map<HostId, HostTable>& tables) { recalled_ = tables; }
   // held: an operator wants no restarts.
   void tick(bool held, Instant now);
 
@@ -54,6 +56,7 @@ class SelfFencePolicy {
   Reason weigh(bool held, Instant now) const;
   bool knows_its_guests() const;
   Reason weigh_blindly(Instant now) const;
+  const HostTable& recalled(HostId host) const;
   std::vector<const GuestEntry*> own_guests() const;
   bool is_recorded_running(GuestId guest) const;
   bool is_to_run(const GuestEntry& entry, Instant now) const;
@@ -70,6 +73,7 @@ class SelfFencePolicy {
   const Target& target_;
   const Capacity& capacity_;
 
+  std::map<HostId, HostTable> recalled_;  // until the own table is read
   Reason reason_{Reason::not_alone};
   Instant reason_since_;
   Instant late_at_;              // when this host's heartbeats were last seen to be late

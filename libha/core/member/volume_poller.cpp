@@ -77,6 +77,7 @@ void VolumePoller::store_records(const CellsRead& read, Instant issued) {
     const HostId host{static_cast<std::uint16_t>(cell.cell.index)};
     for (const auto& liar : board_.decision(host).record.lying_bmcs) evidence_.on_lying_bmc(liar);
   }
+  evidence_.set_observed_bmcs(board_.decision(board_.newest_decision().host).record.observed_bmcs);
 }
 
 void VolumePoller::on_records_read(Instant now) {
@@ -89,7 +90,7 @@ void VolumePoller::on_records_read(Instant now) {
 // The decider and its backup always watch the slots, that is, read them at every disk interval.
 // The others do so only while a member is silent, nobody decides, or the caller needs it. Otherwise
 // beats say all that slots do, and reads by every host would load the volume for nothing.
-void VolumePoller::set_pace(const LockView& lock, bool busy, Instant now, bool votes) {
+void VolumePoller::set_pace(const LockView& lock, bool busy, Instant now) {
   const bool watch = lock.mine || lock.backup || lock.decider == kNoHost || busy ||
                      any_peer_silent(evidence_, board_, now);
   if (watch && !watching_since_) {
@@ -98,7 +99,7 @@ void VolumePoller::set_pace(const LockView& lock, bool busy, Instant now, bool v
   } else if (!watch) {
     watching_since_.reset();
   }
-  scope_.update(lock, watch, votes);
+  scope_.update(lock, watch);
   if (!scope_.whole()) {
     whole_since_.reset();
   } else if (!whole_since_) {

@@ -39,9 +39,8 @@ class VolumePoller {
   void on_records_read(Instant now);
 
   // Chooses between watching the slots and reading them seldom. busy: a guest's start is under way
-  // here, or the quorum device's vote waits for what the slots say. votes: this host is such a
-  // device.
-  void set_pace(const LockView& lock, bool busy, Instant now, bool votes = false);
+  // here, or the quorum device's vote waits for what the slots say.
+  void set_pace(const LockView& lock, bool busy, Instant now);
   // These two ask the board for records that may have changed although no beat says so.
   // own_decision: the newest acknowledged write of this host's decision.
   void request_unannounced(const LockView& lock, Sequence own_decision, Instant now);

@@ -73,9 +73,8 @@ void Board::want_words() {
 }
 
 void Board::want_all() {
-  for (HostId host : proposers()) want_table(host);
+  for (HostId host : recorders_) want_table(host);
   for (HostId host : sources_) want_table(host);
-  for (HostId host : archives_) want_table(host);
   want_words();
 }
 
@@ -146,6 +145,7 @@ void Board::find_proposers() {
   std::set<HostId> hosts(members_.begin(), members_.end());
   for (const auto& one : lock_.value.directory) hosts.insert(one.host);
   proposers_.assign(hosts.begin(), hosts.end());
+  find_recorders();
   for (HostId host : proposers_) {
     ballots_[host];
     if (decisions_.contains(host)) continue;
@@ -155,6 +155,11 @@ void Board::find_proposers() {
     want_table(host);
     wanted_.insert(ballot_cell(host));
   }
+}
+
+void Board::find_recorders() {
+  recorders_ = archives_;
+  recorders_.insert(proposers_.begin(), proposers_.end());
 }
 
 // Nothing is known of them that the next decider will not say again.
@@ -374,20 +379,24 @@ void Board::note_fence(const StorageFence& fence) {
 void Board::note_retirement(const Retirement& retirement) {
   const HostId host = retirement.host;
   auto& known = retirements_[host];
-  known = std::max(known, retirement);
+  if (retirement <= known) return;
+  known = retirement;
   if (!known.keeps_records()) {
     archives_.erase(host);
   } else if (archives_.insert(host).second) {
     tables_[host];
     want_table(host);
   }
+  find_recorders();
 }
 
+// Below format level 4 no retirement is recorded, but a host leaves the directory only when others
+// have newer records of all its guests. It is admitted again once it has removed its own.
 bool Board::is_void(HostId host, const GuestEntry& entry) const {
-  const auto found = retirements_.find(host);
-  return found != retirements_.end() && entry.under < found->second.void_below &&
-         entry.holder.number <= found->second.void_boot &&
-         (!is_active(entry.phase) || verdict_on(host, entry.holder) != nullptr);
+  if (is_active(entry.phase) && verdict_on(host, entry.holder) == nullptr) return false;
+  if (const auto found = retirements_.find(host); found != retirements_.end())
+    return entry.under < found->second.void_below && entry.holder.number <= found->second.void_boot;
+  return entry.under < lock_.version && !lock_.value.directory.empty() && !in_directory(host);
 }
 
 const StorageFence* Board::decided_fence(HostId host, const Incarnation& boot) const {
@@ -432,9 +441,8 @@ Level Board::oldest_level(Level most) const {
   for (HostId host : proposers_) {
     consider(decisions_.at(host));
     consider(ballots_.at(host));
-    consider(tables_.at(host));
   }
-  for (HostId host : archives_) consider(tables_.at(host));
+  for (HostId host : recorders_) consider(tables_.at(host));
   return oldest;
 }
 
@@ -443,8 +451,7 @@ bool Board::read_since(Instant since) const {
     const auto& table = tables_.at(host);
     return table.read_issued && *table.read_issued >= since;
   };
-  return std::all_of(proposers_.begin(), proposers_.end(), read) &&
-         std::all_of(archives_.begin(), archives_.end(), read) &&
+  return std::ranges::all_of(recorders_, read) &&
          std::all_of(sources_.begin(), sources_.end(), read) && words_read_since(since);
 }
 
@@ -483,9 +490,7 @@ std::string Board::unknown_cell() const {
            ": it lacks the heartbeats which that host writes, so one of the two hosts uses a copy "
            "of the volume";
   if (auto doubt = unknown_word(); !doubt.empty()) return doubt;
-  for (HostId host : proposers())
-    if (table(host).in_doubt()) return doubt_about("host table of host ", host, table(host));
-  for (HostId host : archives_)
+  for (HostId host : recorders_)
     if (table(host).in_doubt()) return doubt_about("host table of host ", host, table(host));
   return {};
 }
@@ -510,6 +515,10 @@ std::string Board::unknown_ballot() const {
   for (HostId host : proposers())
     if (ballot(host).in_doubt()) return doubt_about("ballot cell of host ", host, ballot(host));
   return conflict();
+}
+
+bool Board::ballots_known() const {
+  return std::ranges::all_of(proposers_, [&](HostId host) { return ballot(host).known(); });
 }
 
 std::optional<Instant> Board::ballots_read_issued() const {
@@ -651,8 +660,7 @@ std::map<GuestId, GuestFacts> Board::gather() const {
   for (const auto& [host, kept] : tables_) {
     // Any other host has left the directory when others had newer records of all its guests. Its
     // claims would never end.
-    const bool counts = std::ranges::binary_search(proposers_, host) || archives_.contains(host);
-    if (sources_.contains(host) || !counts) continue;
+    if (sources_.contains(host) || !recorders_.contains(host)) continue;
     for (const auto& entry : kept.record.guests) {
       if (is_void(host, entry)) continue;
       auto& facts = all[entry.guest];

@@ -134,9 +134,11 @@ class Board {
   const std::vector<HostId>& proposers() const { return proposers_; }
   // The retired hosts whose tables count beside theirs.
   const std::set<HostId>& archives() const { return archives_; }
+  // Both, by id.
+  const std::set<HostId>& recorders() const { return recorders_; }
   // The record that holds of each retired host. Once seen it is kept, as a verdict is.
   const std::map<HostId, Retirement>& retirements() const { return retirements_; }
-  // An entry in that host's table which its retirement has ended for good.
+  // An entry in that host's table which its removal from the domain has ended for good.
   bool is_void(HostId host, const GuestEntry& entry) const;
   const LockWord& lock() const { return lock_; }
   // The newest directory names it: whoever decides next reads its cells, whatever his wardom.toml
@@ -160,6 +162,8 @@ class Board {
   std::optional<Instant> ballots_read_issued() const;
   // Why the ballot cells do not tell who owns the lock, as a sentence; empty: they do.
   std::string unknown_ballot() const;
+  // Each could be read, if perhaps not since its newest write.
+  bool ballots_known() const;
   // The first cell that cannot be relied upon, as a sentence; empty: all can.
   std::string unknown_cell() const;
   // The same for tables of other domains whose guests were taken over: these guests wait.
@@ -222,6 +226,7 @@ class Board {
   LockWord find_lock() const;
   std::string conflict() const;
   void find_proposers();
+  void find_recorders();
   void find_sources();
   void lock_changed();
   const Decision* last_said() const;
@@ -250,6 +255,7 @@ class Board {
   std::set<HostId> sources_;  // of other domains, whose tables have guests that were taken over
   std::map<HostId, Retirement> retirements_;
   std::set<HostId> archives_;
+  std::set<HostId> recorders_;
   ByHost<Verdict> verdicts_;
   ByHost<StorageFence> fences_;
   std::set<Cell> wanted_;

@@ -33,6 +33,8 @@ struct DisksWaiting {
   std::set<GuestId> unwatched{};
   // Another host lacks the state volume, and each of its guests would wait here too.
   bool peers_guests{false};
+  // Those of Member::ended_guests(), as given there, whose stores have all answered a later probe.
+  std::map<GuestId, Instant> answered{};
 
   // nullptr: it does not wait.
   [[nodiscard]] const DiskWait* find(GuestId guest) const {

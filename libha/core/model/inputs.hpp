@@ -239,6 +239,7 @@ struct ActDone {
   bool paused_by_libvirt{false};  // as in GuestSeen
   Running sent_as{Running::unknown};  // the guest's own state when pre-copy had sent all of it
   bool busy{false};  // no migration has begun, since the guest has the job that `error` names
+  bool sender_unknown{false};  // if the guest has migrated, a person's job may have sent it
 };
 
 // A local operator's request, already checked by the runtime (XML, host-local things).
@@ -416,6 +417,18 @@ struct Leaving {
   bool machine_stops{false};  // and corosync with it: its vote is withdrawn before that
 };
 
+// The other domains' tables were read for a claim of Member::unconfirmed_claims().
+struct OwnersRead {
+  GuestId guest;
+  Generation generation;
+  std::string objection;  // empty: no other domain has the guest, or writes its disks
+  bool unreadable{false};  // the objection is only a doubt
+};
+// The keeper's copies of the domain's tables, for a daemon that may lack the volume.
+struct TablesRecalled {
+  std::map<HostId, HostTable> tables;  // only the guests that are held and should run
+};
+
 using Input =
     std::variant<VolumeReady, VolumeLost, OwnHeartbeat, Rights, AskStamp, StartListed, CellsRead,
                  CellWritten, BeatSeen, OtherLevel, PowerSeen, PowerOffTaken, RingMembers,
@@ -427,7 +440,7 @@ using Input =
                  BmcIdentified, OutletAnswer, ImagesCreated, OutageCommand,
                  HypervisorSilent, PostCopyAdvanced, HostHealth, HostDemand, BalanceAdvice,
                  BalancePlanned, Leaving, UnrecordedDefinition, GuestProbed, StoreAccess,
-                 StoreAnswer, DisksWaiting, NfsClients, LocksReleased>;
+                 StoreAnswer, DisksWaiting, NfsClients, LocksReleased, OwnersRead, TablesRecalled>;
 
 // ---- orders -------------------------------------------------------------------------------------
 
@@ -499,6 +512,7 @@ struct Publish {
   bool seeks{false};                       // Slot
   MajorityTerms majority;                  // Slot
   std::vector<Bits128> off_boots;          // port/volume.hpp, SelfView
+  Duration vote_lasts{};                   // port/volume.hpp, SelfView
 };
 
 // From now on; see port/ring.hpp.

@@ -134,6 +134,10 @@ std::string lack_text(const std::string& need, const std::string& guest_name) {
     return device->model == kUnseenModel
                ? "cannot match " + device->name + ", which the guest's own host did not have"
                : "has no device " + device->model + " at " + device->name;
+  if (need.starts_with(kSameDevice))
+    return "has another device at " + name.substr(name.find('=') + 1) +
+           " (if it was replaced, unprotect the guest and protect it again; if any will do, " +
+           "add --waive identity:" + name.substr(name.find('=') + 1) + ")";
   if (need.starts_with(kRest)) return "lacks something that it needs; `wardomctl guest check`";
   return "has no " + need;
 }

@@ -50,6 +50,9 @@ inline constexpr std::string_view kHugePages = "hugepages:";  // SIZE=MIB; SIZE:
 inline constexpr std::string_view kHostDevice = "host-device:";
 // The MODEL while that host has had no device there. No host meets such a need.
 inline constexpr std::string_view kUnseenModel = "unseen";
+// ID=PATH: a waived block device that the guest writes. A host lacks it if it has another one
+// there.
+inline constexpr std::string_view kSameDevice = "same-device:";
 
 // Facts, which no host lacks.
 inline constexpr std::string_view kChecked = "checked:";        // hash of the checked definition
@@ -57,6 +60,8 @@ inline constexpr std::string_view kUnsafe = "unsafe:";          // id of a refus
 inline constexpr std::string_view kAccepted = "accepted:";      // the same, predating the check
 inline constexpr std::string_view kFileSystem = "filesystem:";  // a disk is on this network one
 inline constexpr std::string_view kImageLock = "image-lock:";   // nfs3 or nfs4
+// Image ids with commas between them, for other domains (image_ids.hpp).
+inline constexpr std::string_view kImages = "images:";
 // A store as in StoreKeys. Everything that the guest writes is on the stores named so.
 inline constexpr std::string_view kFenceable = "fenceable:";
 inline constexpr std::string_view kUnfenceable = "unfenceable:";  // why, although it uses Ceph
@@ -80,6 +85,8 @@ inline constexpr std::string_view kDefaultHugePages = "default-hugepages:";
 inline constexpr std::string_view kCephClient = "ceph-client:";
 // Offers: UUID of a guest whose host misses its storage, and all of whose stores answer here.
 inline constexpr std::string_view kReaches = "reaches:";
+// Offers: UUID/DIGEST of a guest that is off and of a disk of it, which another guest had first.
+inline constexpr std::string_view kJuniorDisk = "junior-disk:";
 
 using Needs = std::vector<std::string>;
 

@@ -263,6 +263,8 @@ struct Slot {
   bool resets{false};
   // The guests that its keeper saw change while nothing could be recorded. Likewise.
   GuestFilter changed{};
+  // How often a rollback has undone a hold, as far as this machine knows. Likewise.
+  std::uint32_t lost_holds{0};
   friend bool operator==(const Slot&, const Slot&) = default;
 };
 
@@ -508,6 +510,13 @@ struct Retirement {
 };
 inline constexpr std::size_t kMaxRetirements = 512;
 
+// A BMC that was seen to go off with its host (detect/observed_bmcs.hpp). Level 4.
+struct ObservedBmc {
+  HostId host;
+  std::uint64_t pairing{0};  // a digest of that BMC and that machine
+  friend bool operator==(const ObservedBmc&, const ObservedBmc&) = default;
+};
+
 // What a host has decided while it was decider.
 struct Decision {
   LockVersion version;
@@ -536,6 +545,7 @@ struct Decision {
   std::vector<DeferredMaintenance> maintenances{};  // each host once
   std::vector<StorageFence> fences{};               // the newest of each host
   std::vector<Retirement> retirements{};            // each host once
+  std::vector<ObservedBmc> observed_bmcs{};         // by host id; at most kMaxDomainHosts
   friend bool operator==(const Decision&, const Decision&) = default;
 };
 
@@ -672,8 +682,8 @@ struct GuestEntry : GuestWishes {
   // Its isolation response has begun, or it has failed, or, where it is wanted stopped, Pacemaker
   // has it stopped: its holder ends it and will yield it, come what may.
   bool parting{false};
-  // Claimed to be protected, and it was before, here or elsewhere: a claim that comes to nothing
-  // leaves that as it was.
+  // Claimed, and it was protected before, here or elsewhere: a claim that comes to nothing leaves
+  // that as it was.
   bool renews{false};
   std::optional<HandOver> hand_over;
   bool up{false};                 // since its start here, by `up_when`; refused arrival: it ran
@@ -691,6 +701,7 @@ struct GuestEntry : GuestWishes {
   HostId recovered_from{};        // the dead host that balancing takes it back to; level 2
   std::string xml;                // full libvirt XML, inactive, secrets included
   Instant defined_at{};           // when `holder` saw that change, on its clock; level 3
+  bool broke_apart{false};        // until the shutdown of the domain stopped it; level 4
   friend bool operator==(const GuestEntry&, const GuestEntry&) = default;
 };
 

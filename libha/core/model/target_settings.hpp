@@ -18,6 +18,8 @@ struct TargetSettings {
   MigrationPolicy migration{};
   HealthPolicy health{};
   BalancePolicy balance{};
+  bool other_domains{false};  // OwnersRead follows each first claim
+  bool probes_stores{false};  // DisksWaiting::answered follows each guest's end
 };
 
 }  // namespace wardom::core

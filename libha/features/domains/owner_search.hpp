@@ -6,6 +6,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <functional>
+#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -25,12 +26,15 @@ class OwnerSearch {
   OwnerSearch(const OwnerSearch&) = delete;
   OwnerSearch& operator=(const OwnerSearch&) = delete;
 
-  void find(GuestId guest, OwnerFound then);
+  void find(OwnerQuery query, OwnerFound then);
+  // After each turn of the loop: answers the core's unconfirmed claims.
+  void confirm_claims(CoreRequests& core);
 
  private:
-  using Questions = std::vector<std::pair<GuestId, OwnerFound>>;
+  using Questions = std::vector<std::pair<OwnerQuery, OwnerFound>>;
   void begin();
   void answer(const Result<void>& read);
+  Result<std::string> owner_text(const OwnerQuery& query) const;
 
   boost::asio::io_context& io_;
   const DomainId own_;
@@ -39,6 +43,7 @@ class OwnerSearch {
   site::Reader reader_;  // the worker's, while `reading_` has any
   Questions reading_;
   Questions waiting_;
+  std::map<std::pair<GuestId, Generation>, Instant> confirming_;  // when it may be asked again
   std::optional<boost::asio::thread_pool> worker_;  // the last: its work uses what is above
 };
 

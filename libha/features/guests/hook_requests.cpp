@@ -72,12 +72,19 @@ void HookRequests::may_start(const Call<api::MayStart>& call) {
   if (!request.guest) return answer(hook_line({.error = "may-start: `guest` is not a UUID"}));
   if (!request.op) return answer(hook_line({.error = "may-start: `op` is not known"}));
   const Question question{*request.guest, request.name, *request.op, answer};
+  if (!request.images.empty()) return ask_other_domains(question, ImageIds::parse(request.images));
   const auto& member = core_.sight().loop.member();
   const auto& own = member.own_table().guests;
   const auto held = std::ranges::find(own, question.guest, &GuestEntry::guest);
-  if (!check_start_ || question.op != core::HookOp::prepare || request.everywhere ||
-      held == own.end() || held->phase != GuestPhase::holding ||
-      held->holder != member.incarnation())
+  // Another hook may have activated a device since `prepare`.
+  const auto is_due = [&] {
+    return question.op == core::HookOp::start
+               ? need::has_kind(held->needs, need::kSameDevice) &&
+                     (held->phase == GuestPhase::holding || held->phase == GuestPhase::claimed)
+               : question.op == core::HookOp::prepare && held->phase == GuestPhase::holding;
+  };
+  if (!check_start_ || request.everywhere || held == own.end() ||
+      held->holder != member.incarnation() || !is_due())
     return answer_by_records(question, request.everywhere);
   // The records come last, so that the permission is no older for this check.
   check_start_(*held, [this, question](const std::optional<std::string>& no) {
@@ -90,11 +97,13 @@ void HookRequests::answer_by_records(const Question& question, bool everywhere) 
   const auto& answer = question.answer;
   const auto start = ask_core(question);
   if (!start.allowed) return;
-  if (start.covered) return answer(hook_line({.ok = true, .known = true}));
+  const auto images = recorded_images(question);
+  if (start.covered) return answer(hook_line({.ok = true, .known = true, .images = images}));
   // A final answer costs a read of every table, so the hook asks for it only where it matters.
   // "other_domains" is the key on which the hooks of earlier releases do that too.
   if (!everywhere)
-    return answer(hook_line({.ok = true, .known = start.known, .other_domains = true}));
+    return answer(
+        hook_line({.ok = true, .known = start.known, .other_domains = true, .images = images}));
   reads_.await([this, question](Result<void> read) {
     if (read && update_disks_) read = update_disks_();
     if (read) return answer_after_read(question);
@@ -120,11 +129,30 @@ void HookRequests::answer_after_read(const Question& question) {
   const auto allowed = hook_line({.ok = true, .known = start.known});
   // The other domains were read for `prepare`, which comes before each `start`.
   if (start.known || question.op == core::HookOp::start) return question.answer(allowed);
-  core_.find_foreign_owner(question.guest, [question, allowed](const Result<std::string>& owner) {
-    if (!owner) return question.answer(start_refused(owner.error().message, true));
-    if (owner.value().empty()) return question.answer(allowed);
-    question.answer(start_refused(question.name + " " + owner.value(), false));
-  });
+  ask_other_domains(question, {});
+}
+
+// Only at `start`, when the guest's devices are active. A record may predate the ids.
+std::optional<std::string> HookRequests::recorded_images(const Question& question) const {
+  const auto sight = core_.sight();
+  if (sight.config.domains.size() <= 1 || question.op != core::HookOp::start) return std::nullopt;
+  const auto& own = sight.loop.member().own_table().guests;
+  const auto entry = std::ranges::find(own, question.guest, &GuestEntry::guest);
+  if (entry == own.end() || !core::is_active(entry->phase)) return "";
+  if (entry->phase == GuestPhase::claimed_incoming || !need::has_kind(entry->needs, need::kImages))
+    return std::nullopt;
+  return ImageIds::of(entry->needs).text();
+}
+
+void HookRequests::ask_other_domains(const Question& question, ImageIds images) {
+  const bool only_images = !images.ids.empty();
+  core_.find_foreign_owner(
+      {question.guest, std::move(images), only_images},
+      [question](const Result<std::string>& owner) {
+        if (!owner) return question.answer(start_refused(owner.error().message, true));
+        if (owner.value().empty()) return question.answer(hook_line({.ok = true, .known = false}));
+        question.answer(start_refused(question.name + " " + owner.value(), false));
+      });
 }
 
 }  // namespace wardom::daemon

@@ -40,6 +40,8 @@ class HookRequests {
   // A refusal has been answered.
   core::StartAnswer ask_core(const Question& question);
   void answer_after_read(const Question& question);
+  std::optional<std::string> recorded_images(const Question& question) const;
+  void ask_other_domains(const Question& question, ImageIds images);
 
   CoreRequests& core_;
   FreshReads reads_{core_};

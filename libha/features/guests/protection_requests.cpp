@@ -49,10 +49,13 @@ needs::Subject subject_of(const Sight& sight, GuestId guest, const std::string& 
                           const std::vector<std::string>& waive) {
   needs::Subject subject{.xml = xml, .waive = waive, .host = sight.self.id};
   const auto view = sight.loop.member().guest_called(to_uuid(guest));
-  if (!view || core::disk_host(view->entry) == kNoHost) return subject;
-  subject.host = core::disk_host(view->entry);
+  if (!view) return subject;
+  const HostId bound = core::disk_host(view->entry);
+  if (bound != kNoHost) subject.host = bound;
   for (const auto& one : view->entry.needs)
-    if (one.starts_with(need::kLocalImage)) subject.recorded.push_back(one);
+    if (one.starts_with(need::kSameDevice) ||
+        (bound != kNoHost && one.starts_with(need::kLocalImage)))
+      subject.recorded.push_back(one);
   return subject;
 }
 
@@ -199,31 +202,9 @@ void ProtectionRequests::submit_protection(const port::ActDone& done, Protecting
     return;
   conflict_(done.xml, [this, protect, answer](std::optional<std::string> why) {
     if (why) return answer(reply_error(kRefused, std::move(*why)));
-    const bool known = core_.is_recorded_here(protect.entry.guest);
-    core_.unless_owned_elsewhere(protect.entry, answer, [this, protect, answer, known] {
-      core_.submit(protect, known ? answer : withdrawn_if_contested(protect.entry, answer));
-    });
+    core_.unless_owned_elsewhere(protect.entry, answer,
+                                 [this, protect, answer] { core_.submit(protect, answer); });
   });
-}
-
-// Another domain may have protected the guest in the same moment. Each looks again after its own
-// write, so at least one sees the other.
-control::Answer ProtectionRequests::withdrawn_if_contested(const GuestEntry& guest,
-                                                           const control::Answer& answer) {
-  return [this, id = guest.guest, name = guest.name, answer](const json::value& reply) {
-    if (api::result_in(reply) == nullptr) return answer(reply);
-    core_.find_foreign_owner(id, [this, id, name, answer, reply](const Result<std::string>& owner) {
-      if (owner && owner.value().empty()) return answer(reply);
-      const auto why = owner ? "another domain has protected " + name + " at the same time"
-                             : "another domain may protect " + name + ": " + owner.error().message;
-      core_.submit(core::Unprotect{{}, id}, [answer, why, name](const json::value& undone) {
-        const auto remedy = api::result_in(undone) != nullptr
-                                ? "protect it again, in one domain"
-                                : "run `wardomctl guest unprotect " + name + "`";
-        answer(reply_error(kRefused, why + "; " + remedy));
-      });
-    });
-  };
 }
 
 // What the request does not name stays as it is recorded.

@@ -51,7 +51,6 @@ class ProtectionRequests {
   void check_protection(const port::ActDone& done, const Protecting& protecting);
   void submit_protection(const port::ActDone& done, Protecting protecting,
                          const needs::Report& report);
-  control::Answer withdrawn_if_contested(const GuestEntry& guest, const control::Answer& answer);
 
   CoreRequests& core_;
   port::Hypervisor& hypervisor_;

@@ -212,9 +212,9 @@ TEST_CASE("decision_names_lying_bmcs_in_order") {
   bad.push_back(0);
   CHECK_FALSE(decode_decision(bad));
   // The first of them. Behind them stand the numbers of five other lists, the guardian with one
-  // byte more, no maintenances, no fences, no retirements, no moves of balancing, and an empty
-  // ruling on health.
-  const auto list = without.size() - 13 - 2 - 2 - 2 - 2 - 6;
+  // byte more, no maintenances, no fences, no retirements, no BMCs, no moves of balancing, and an
+  // empty ruling on health.
+  const auto list = without.size() - 13 - 2 - 2 - 2 - 2 - 2 - 6;
   bad = bytes;
   bad[list] = bad[list + 12];  // two of one host, or out of order
   bad[list + 1] = bad[list + 13];
@@ -579,6 +579,7 @@ TEST_CASE("changed_guests_and_retirements_are_stored_from_level_4") {
   Slot slot;
   slot.host_name = std::string(kMaxHostNameBytes, 'n');
   slot.changed.add(GuestId{{1}});
+  slot.lost_holds = 3;
   CHECK(decode_slot(encode_slot(slot)).value() == slot);
   CHECK(decode_slot(encode_slot(slot, Level{3}), Level{3}).value().changed.empty());
   Decision decision;
@@ -588,6 +589,7 @@ TEST_CASE("changed_guests_and_retirements_are_stored_from_level_4") {
   verdict.proof = Proof::power_off;
   verdict.changed = slot.changed;
   decision.retirements = {{HostId{2}, LockVersion{7}, LockVersion{5}, 3}};
+  decision.observed_bmcs = {{HostId{3}, 77}};
   CHECK(decode_decision(encode_decision(decision, 4096).value(), Level{4}).value() == decision);
 }
 

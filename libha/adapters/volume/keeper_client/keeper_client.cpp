@@ -450,7 +450,8 @@ void KeeperClient::publish(const port::SelfView& view) {
   worker_->ask(wire::PublishRequest{view.progress, view.sees_mgmt, view.sees_storage,
                                     view.sees_disk, view.load, view.unasked, view.votes_under,
                                     view.yielded, view.level, view.speaks, view.seeks,
-                                    view.majority});
+                                    view.majority,
+                                    static_cast<std::uint32_t>(whole_ms(view.vote_lasts))});
 }
 
 void KeeperClient::list_start(Ticket ticket, GuestId guest) {

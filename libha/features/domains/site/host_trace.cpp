@@ -38,7 +38,8 @@ GuestRecord guest_record(GuestEntry& entry) {
       !entry.xml.empty(),
       entry.hand_over.has_value(),
       {there, core::recorded_by(entry), core::is_active(entry.phase), !core::is_tombstone(entry)},
-      std::move(entry.reason)};
+      std::move(entry.reason),
+      ImageIds::of(entry.needs).text()};
 }
 
 // All of a slot that a picture shows.

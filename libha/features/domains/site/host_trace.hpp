@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "libha/core/base/time.hpp"
+#include "libha/core/model/image_ids.hpp"
 #include "libha/core/model/records.hpp"
 #include "libha/wire/keeper_protocol.hpp"
 #include "libha/wire/table.hpp"
@@ -27,6 +28,7 @@ struct GuestRecord {
   // Within a domain, the highest knows the guest best (core/model/board.hpp, GuestFacts::newest).
   std::tuple<bool, Generation, bool, bool> rank;
   std::string reason;
+  std::string images{};  // ImageIds::text()
 };
 
 struct TableRecord {

@@ -33,19 +33,32 @@ bool has_passed_on(const Reader& reader, const TracedDomain& domain, const Guest
   });
 }
 
+struct DomainTable {
+  const HostConfig* config;  // nullptr: the host was removed
+  const KeptCell<TableRecord>* cell;
+};
+
+std::vector<DomainTable> tables_of(const TracedDomain& domain) {
+  std::vector<DomainTable> tables;
+  tables.reserve(domain.hosts.size() + domain.removed.size());
+  for (const auto& [config, trace] : domain.hosts) tables.push_back({config, &trace.table()});
+  for (const auto& [host, trace] : domain.removed) tables.push_back({nullptr, &trace.table()});
+  return tables;
+}
+
 std::optional<ForeignOwner> owner_in(const Reader& reader, const TracedDomain& domain,
                                      GuestId guest) {
   if (const auto* taken = taken_by(domain, guest); taken != nullptr && !taken->here)
     return ForeignOwner{domain.config};
   const GuestRecord* newest = nullptr;
   ForeignOwner owner{domain.config};
-  for (const auto& [config, trace] : domain.hosts) {
-    const auto& table = trace.table().record;
+  for (const auto& [config, cell] : tables_of(domain)) {
+    const auto& table = cell->record;
     if (!table) continue;
     const auto found = std::ranges::find(table->guests, guest, &GuestRecord::guest);
     if (found == table->guests.end() || (newest != nullptr && found->rank <= newest->rank))
       continue;
-    newest = &*found;
+    newest = owner.record = &*found;
     owner.host = config;
   }
   if (newest == nullptr || !newest->is_protected || has_passed_on(reader, domain, *newest))
@@ -57,17 +70,39 @@ std::optional<ForeignOwner> owner_in(const Reader& reader, const TracedDomain& d
 
 Result<std::optional<ForeignOwner>> foreign_owner(const Reader& reader, DomainId own,
                                                   GuestId guest) {
-  const HostConfig* unread = nullptr;
+  std::string unread;
   for (const auto& domain : reader.domains()) {
     if (domain.config->id == own) continue;
     if (const auto owner = owner_in(reader, domain, guest)) return owner;
-    for (const auto& [config, trace] : domain.hosts)
-      if (!trace.table().record && trace.table().state != wire::ExtentState::empty) unread = config;
+    for (const auto& [config, cell] : tables_of(domain))
+      if (!cell->record && cell->state != wire::ExtentState::empty)
+        unread = config != nullptr ? config->name : "a removed host of " + domain.config->name;
   }
-  if (unread != nullptr)
-    return failure("the table of " + unread->name +
+  if (!unread.empty())
+    return failure("the table of " + unread +
                    " cannot be read; `wardomctl volume check` says more");
   return std::optional<ForeignOwner>{};
+}
+
+std::optional<ForeignOwner> foreign_user(const Reader& reader, DomainId own, GuestId guest,
+                                         const ImageIds& images, bool both_ways) {
+  const auto clashes = [&](const GuestRecord& record) {
+    if (record.guest == guest || !images.may_meet(record.images)) return false;
+    const auto theirs = ImageIds::parse(record.images);
+    return images.writes_into(theirs) || (both_ways && theirs.writes_into(images));
+  };
+  for (const auto& domain : reader.domains()) {
+    if (domain.config->id == own || images.ids.empty()) continue;
+    for (const auto& [config, cell] : tables_of(domain)) {
+      if (!cell->record) continue;
+      for (const auto& record : cell->record->guests)
+        if (clashes(record))
+          if (const auto owner = owner_in(reader, domain, record.guest);
+              owner && owner->record == &record)
+            return owner;
+    }
+  }
+  return std::nullopt;
 }
 
 }  // namespace wardom::site

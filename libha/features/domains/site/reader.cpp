@@ -54,7 +54,27 @@ void Reader::follow_geometry(const CellSource& source) {
 Result<void> Reader::read_records(CellSource& source) {
   follow_geometry(source);
   interrupt();
-  return read_due(source);
+  if (auto done = read_due(source); !done) return done;
+  for (auto& domain : domains_)
+    if (auto done = read_removed(source, domain); !done) return done;
+  return success();
+}
+
+Result<void> Reader::read_removed(CellSource& source, TracedDomain& domain) {
+  auto& removed = domain.removed;
+  removed.clear();
+  const auto lock = domain.lock();
+  for (const auto& one : lock.highest.value.directory) removed[one.host];
+  if (const auto* decision = domain.newest_decision())
+    for (const auto& one : decision->retirements)
+      if (one.keeps_records()) removed[one.host];
+  for (const auto& host : domain.hosts) removed.erase(host.config->id);
+  for (auto& [host, trace] : removed) {
+    const auto views = source.read(std::vector{wire::table_cell(host)});
+    if (!views) return views.error();
+    trace.take_table(views.value().front(), packer_);
+  }
+  return success();
 }
 
 Result<void> Reader::look(CellSource& source) {

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <span>
 #include <vector>
 
@@ -34,6 +35,8 @@ struct TracedDomain {
   std::vector<TracedHost> hosts{};  // by id, as the bits of a MemberSet
   Instant read_whole{};
   unsigned looks_due{1};
+  // Hosts that wardom.toml names no more, and whose tables still count. Only read_records().
+  std::map<HostId, HostTrace> removed{};
 };
 
 class Reader {
@@ -66,6 +69,7 @@ class Reader {
   void follow_geometry(const CellSource& source);
   void choose_due();
   Result<void> read_deciders(CellSource& source);
+  Result<void> read_removed(CellSource& source, TracedDomain& domain);
   Result<void> read_due(CellSource& source);
   Result<void> read(CellSource& source, Region region, std::span<const Place> places);
   bool take(HostTrace& trace, const wire::CellView& view, HostTrace::Reading reading);

@@ -6,5 +6,5 @@ if(TARGET pugixml::static)
 endif()
 wardom_layer(guestdisks SOURCES block_identity.cpp disk_keys.cpp disk_list.cpp disk_seniority.cpp
                                 file_identity.cpp guest_copy.cpp guest_disks.cpp left_images.cpp
-                                resolve.cpp
+                                resolve.cpp shared_images.cpp
              DEPENDS core guestxml proc text LIBRARIES ${pugixml} Threads::Threads)

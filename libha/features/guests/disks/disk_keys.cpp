@@ -85,6 +85,24 @@ std::string network_key(const std::string& protocol, const std::string& host,
   return protocol + "://" + host_key(host) + ":" + port_key(protocol, port) + path_key("/" + name);
 }
 
+std::string server_of(const std::string& key) {
+  const auto scheme = key.find("://");
+  if (scheme == std::string::npos || scheme != key.find(':') || key.starts_with('/')) return {};
+  const auto place = key.substr(scheme + 3, key.find('/', scheme + 3) - (scheme + 3));
+  return place.substr(0, place.rfind(':'));
+}
+
+std::string with_server(std::string key, const std::string& server) {
+  key.replace(key.find("://") + 3, server_of(key).size(), server);
+  return key;
+}
+
+bool is_address(const std::string& server) {
+  in6_addr address{};
+  return ::inet_pton(AF_INET, server.c_str(), &address) == 1 ||
+         ::inet_pton(AF_INET6, server.c_str(), &address) == 1;
+}
+
 Disk disk_at(std::string source, Access access, bool qcow2) {
   std::vector<std::string> keys{source.starts_with('/') ? path_key(source) : source};
   if (auto key = device_key(keys.front()); !key.empty()) keys.push_back(std::move(key));

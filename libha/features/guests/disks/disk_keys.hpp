@@ -24,6 +24,11 @@ std::string path_key(const std::string& path);
 std::string network_key(const std::string& protocol, const std::string& host,
                         const std::string& port, const std::string& name);
 
+// Of such a key; empty: it names none.
+std::string server_of(const std::string& key);
+std::string with_server(std::string key, const std::string& server);
+bool is_address(const std::string& server);
+
 // With the keys that follow from the text alone, such as the LUN behind /dev/disk/by-path.
 Disk disk_at(std::string source, Access access, bool qcow2);
 

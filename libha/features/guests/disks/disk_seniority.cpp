@@ -2,24 +2,38 @@
 
 #include <algorithm>
 
+#include "libha/core/base/digest.hpp"
+#include "libha/core/model/needs.hpp"
 #include "libha/features/guests/disks/disk_keys.hpp"
 
 namespace wardom::guestdisks {
+namespace {
 
-void DiskSeniority::note(const std::vector<GuestDisks>& guests) {
+std::string junior_offer(const GuestDisks& guest, const Disk& disk) {
+  Digest digest;
+  digest.text(disk.source);
+  return std::string(need::kJuniorDisk) + to_uuid(guest.guest) + "/" +
+         std::to_string(digest.value());
+}
+
+}  // namespace
+
+void DiskSeniority::note(const std::vector<GuestDisks>& guests, bool complete) {
   auto before = std::exchange(since_, {});
-  ++notes_;
   for (const auto& guest : guests)
     for (const auto& disk : guest.disks)
       // A snapshot makes it a backing image for a while.
       if (disk.access == Access::writes ||
           (disk.access == Access::reads && before.contains({guest.guest, disk.source})))
         since_.insert(*before.try_emplace({guest.guest, disk.source}, notes_).first);
+  if (complete) ++notes_;
 }
 
-std::vector<GuestDisks> DiskSeniority::applied(std::vector<GuestDisks> guests,
-                                               const std::set<GuestId>& off) const {
-  if (off.empty()) return guests;
+std::set<std::string> DiskSeniority::juniors(const std::vector<GuestDisks>& guests,
+                                             const std::set<GuestId>& off,
+                                             const std::set<std::string>& told) const {
+  std::set<std::string> found;
+  if (off.empty()) return found;
   std::map<std::string, std::uint64_t> first;  // by key, among the guests that should run
   for (const auto& guest : guests)
     for (const auto& disk : guest.disks)
@@ -27,15 +41,27 @@ std::vector<GuestDisks> DiskSeniority::applied(std::vector<GuestDisks> guests,
         for (const auto& key : disk.keys)
           if (!key.starts_with(kWithinPrefix))
             first.emplace(key, since_.at({guest.guest, disk.source}));
-  for (auto& guest : guests)
-    for (auto& disk : guest.disks) {
+  for (const auto& guest : guests)
+    for (const auto& disk : guest.disks) {
       const auto is_senior = [&](const std::string& key) {
-        return first.contains(key) && first.at(key) < since_.at({guest.guest, disk.source});
+        const auto own = since_.at({guest.guest, disk.source});
+        return first.contains(key) &&
+               (first.at(key) == own ? told.contains(junior_offer(guest, disk))
+                                     : first.at(key) < own);
       };
       if (disk.access == Access::writes && off.contains(guest.guest) &&
           std::ranges::any_of(disk.keys, is_senior))
-        disk.access = Access::views;
+        found.insert(junior_offer(guest, disk));
     }
+  return found;
+}
+
+std::vector<GuestDisks> without_juniors(std::vector<GuestDisks> guests,
+                                        const std::set<std::string>& juniors) {
+  if (juniors.empty()) return guests;
+  for (auto& guest : guests)
+    for (auto& disk : guest.disks)
+      if (juniors.contains(junior_offer(guest, disk))) disk.access = Access::views;
   return guests;
 }
 

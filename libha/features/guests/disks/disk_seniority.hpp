@@ -15,15 +15,21 @@ namespace wardom::guestdisks {
 
 class DiskSeniority {
  public:
-  // All guests. A written disk that is new to its guest is junior to those of earlier calls.
-  void note(const std::vector<GuestDisks>& guests);
-  // The guests of the last note(), where those that are `off` only view such disks.
-  std::vector<GuestDisks> applied(std::vector<GuestDisks> guests,
-                                  const std::set<GuestId>& off) const;
+  // All guests. A written disk that is new to its guest is junior to those of earlier calls,
+  // up to the last one that was `complete`.
+  void note(const std::vector<GuestDisks>& guests, bool complete = true);
+  // Of the guests of the last note() that are `off`, the disks that a guest which should run had
+  // first, as need::kJuniorDisk. `told`: what other hosts say, for disks that came here together.
+  std::set<std::string> juniors(const std::vector<GuestDisks>& guests, const std::set<GuestId>& off,
+                                const std::set<std::string>& told) const;
 
  private:
   std::map<std::pair<GuestId, std::string>, std::uint64_t> since_;  // by source
   std::uint64_t notes_{0};
 };
+
+// Those disks are only viewed.
+std::vector<GuestDisks> without_juniors(std::vector<GuestDisks> guests,
+                                        const std::set<std::string>& juniors);
 
 }  // namespace wardom::guestdisks

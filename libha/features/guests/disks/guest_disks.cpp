@@ -58,16 +58,6 @@ Access access_of(pugi::xml_node disk) {
   return disk.child("shareable") ? Access::shares : Access::writes;
 }
 
-// Empty: not known.
-std::string cluster_of(const Disk& disk, const Clusters& clusters) {
-  const auto prefix = disk.source + std::string(kVia);
-  for (const auto& key : disk.keys)
-    if (key.starts_with(prefix))
-      if (const auto known = clusters.find(key.substr(prefix.size())); known != clusters.end())
-        return known->second;
-  return {};
-}
-
 bool same_disk(const Disk& a, const Disk& b, const Clusters& clusters) {
   if (!overlap(a, b)) return false;
   const auto first = cluster_of(a, clusters);
@@ -104,6 +94,15 @@ std::optional<GuestDisks> disks_of(std::string_view xml) {
     if (device.child("source").attribute("protocol"))
       add_source(device, access_of(device), guest.disks);
   return guest;
+}
+
+std::string cluster_of(const Disk& disk, const Clusters& clusters) {
+  const auto prefix = disk.source + std::string(kVia);
+  for (const auto& key : disk.keys)
+    if (key.starts_with(prefix))
+      if (const auto known = clusters.find(key.substr(prefix.size())); known != clusters.end())
+        return known->second;
+  return {};
 }
 
 bool overlap(const Disk& a, const Disk& b) {

@@ -42,6 +42,8 @@ using Clusters = std::map<std::string, std::string>;
 // From a <domain>, or from libvirt's <domstatus> of a running one. nullopt: it is neither.
 std::optional<GuestDisks> disks_of(std::string_view xml);
 
+// The fsid of an RBD image. Empty: not known.
+std::string cluster_of(const Disk& disk, const Clusters& clusters);
 // By their keys they are one, or one is a part of the other. `b` may be a disk of another
 // host: if only its source is a kernel name, what this host's sysfs says of that does not count.
 bool overlap(const Disk& a, const Disk& b);

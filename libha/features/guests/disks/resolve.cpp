@@ -1,7 +1,6 @@
 #include "libha/features/guests/disks/resolve.hpp"
 
 #include <sys/stat.h>
-#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -15,6 +14,7 @@
 #include <thread>
 #include <utility>
 
+#include "libha/base/proc/child.hpp"
 #include "libha/base/proc/image_header.hpp"
 #include "libha/base/proc/process.hpp"
 #include "libha/features/guests/disks/block_identity.hpp"
@@ -63,22 +63,16 @@ std::string volume_source(const std::string& source, const Lookup& lookup) {
   return {};
 }
 
-// Not by DNS: a name server that does not answer would hold every start up.
-void add_addresses(Disk& disk, const std::string& hosts) {
-  const auto& key = disk.source;
-  const auto scheme = key.find("://");
-  if (scheme == std::string::npos) return;
-  const auto host = scheme + 3;
-  const auto port = key.rfind(':', key.find('/', host));
-  std::istringstream lines(hosts);
-  for (std::string line; std::getline(lines, line);) {
-    std::istringstream words(line.substr(0, line.find('#')));
-    std::string address;
-    words >> address;
-    for (std::string name; words >> name;)
-      if (name == key.substr(host, port - host))
-        add_key(disk, key.substr(0, host).append(address).append(key.substr(port)));
-  }
+// As the keys of one disk; empty: none is found. The hook is linked statically,
+// and so cannot use the system's resolver itself.
+std::vector<Disk> addresses_of(const std::string& server) {
+  constexpr std::chrono::seconds kResolverTimeout{30};
+  const auto found = proc::run_child({"getent", "ahosts", "--", server}, kResolverTimeout);
+  if (found.code != 0) return {};
+  Disk disk;
+  std::istringstream lines(found.said);
+  for (std::string line; std::getline(lines, line);) add_key(disk, line.substr(0, line.find(' ')));
+  return {disk};
 }
 
 // The image at `path` and those behind it; empty: there is none. May hang.
@@ -98,9 +92,7 @@ std::vector<Disk> chain_at(std::string path, bool qcow2) {
                            ? std::to_string(file.st_rdev)
                            : std::to_string(file.st_dev) + ":" + std::to_string(file.st_ino)));
     if (S_ISBLK(file.st_mode))
-      for (const auto& key : block_keys("/sys/dev/block/" + std::to_string(major(file.st_rdev)) +
-                                        ":" + std::to_string(minor(file.st_rdev))))
-        add_key(disk, key);
+      for (const auto& key : block_keys(sysfs_folder(file.st_rdev))) add_key(disk, key);
     chain.push_back(std::move(disk));
     const auto backing = qcow2 ? proc::read_backing_name(path).value_or("") : "";
     // "nbd:…", "json:{…}" and the like are no paths.
@@ -112,6 +104,7 @@ std::vector<Disk> chain_at(std::string path, bool qcow2) {
 
 // Paths of one group are taken to be on one mount.
 std::string group_of(const std::string& path) {
+  if (!path.starts_with('/')) return path;
   fs::path group;
   std::size_t depth = 0;
   for (const auto& part : fs::path(path_key(path)).parent_path())
@@ -119,7 +112,7 @@ std::string group_of(const std::string& path) {
   return group;
 }
 
-using Image = std::pair<std::string, bool>;  // its path, and whether it is a qcow2
+using Image = std::pair<std::string, bool>;  // its path or server, and whether it is a qcow2
 
 struct Lookups {
   std::map<Image, std::vector<Disk>> chains;
@@ -141,7 +134,8 @@ LookupThreads& lookup_threads() {
 void look_up(const std::string& group, const std::set<Image>& images, Lookups& lookups) {
   auto& threads = lookup_threads();
   for (const auto& image : images) {
-    auto chain = chain_at(image.first, image.second);
+    auto chain = image.first.starts_with('/') ? chain_at(image.first, image.second)
+                                              : addresses_of(image.first);
     const std::lock_guard lock(threads.mutex);
     if (lookups.given_up) break;
     lookups.chains[image] = std::move(chain);
@@ -177,7 +171,6 @@ std::map<Image, std::vector<Disk>> chains_of(const std::set<Image>& images,
 
 std::set<GuestId> resolve(std::span<GuestDisks> guests, std::chrono::milliseconds timeout,
                           const Lookup& lookup) {
-  const auto hosts = proc::read_file(lookup.hosts_file).value_or("");
   std::set<GuestId> incomplete;
   std::map<std::string, std::string> paths;  // by source
   std::set<Image> images;
@@ -190,12 +183,10 @@ std::set<GuestId> resolve(std::span<GuestDisks> guests, std::chrono::millisecond
         continue;
       }
       add_name(disk, source);
-      if (!source.starts_with('/')) {
-        add_addresses(disk, hosts);
-        continue;
-      }
-      paths[disk.source] = source;
-      images.emplace(source, disk.qcow2);
+      const auto place = source.starts_with('/') ? source : server_of(source);
+      if (place.empty() || is_address(place)) continue;
+      paths[disk.source] = place;
+      images.emplace(place, disk.qcow2);
     }
   auto chains = chains_of(images, timeout);
   for (auto& guest : guests) {
@@ -207,7 +198,9 @@ std::set<GuestId> resolve(std::span<GuestDisks> guests, std::chrono::millisecond
         incomplete.insert(guest.guest);
         continue;
       }
-      for (const auto& key : chain.front().keys) add_key(disk, key);
+      const bool is_path = paths[disk.source].starts_with('/');
+      for (const auto& key : chain.front().keys)
+        add_key(disk, is_path ? key : with_server(disk.source, key));
       backing.insert(backing.end(), chain.begin() + 1, chain.end());
     }
     guest.disks.insert(guest.disks.end(), backing.begin(), backing.end());

@@ -1,5 +1,5 @@
 // Finds the other names of disks on this host: symbolic links, device and inode numbers, the paths
-// of pool volumes, the addresses in /etc/hosts, and the backing images that qcow2 headers name.
+// of pool volumes, the addresses of servers, and the backing images that qcow2 headers name.
 // Never calls libvirt. Any thread.
 #pragma once
 
@@ -16,7 +16,6 @@ namespace wardom::guestdisks {
 struct Lookup {
   // Where libvirt keeps the XML of active and of defined pools.
   std::vector<std::string> pool_dirs{"/run/libvirt/storage", "/etc/libvirt/storage"};
-  std::string hosts_file{"/etc/hosts"};
 };
 
 // Adds keys to the guests' disks, and backing images behind them. Returns after `timeout` at the

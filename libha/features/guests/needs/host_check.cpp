@@ -7,6 +7,7 @@
 
 #include "libha/base/proc/logical_volumes.hpp"
 #include "libha/core/model/needs.hpp"
+#include "libha/features/guests/disks/block_identity.hpp"
 #include "libha/features/guests/needs/ceph_disks.hpp"
 #include "libha/features/guests/needs/inspection.hpp"
 #include "libha/features/guests/needs/kernel_facts.hpp"
@@ -16,6 +17,14 @@
 namespace wardom::needs {
 namespace {
 
+// One that is absent may yet come from a hook.
+bool has_other_block_device(const Site& site, const std::string& need) {
+  if (!need.starts_with(need::kSameDevice)) return false;
+  const auto path = need.substr(need.find('=') + 1);
+  const auto found = guestdisks::device_identity(path, site.sysfs);
+  return found && need != need::make(need::kSameDevice, *found + "=" + path);
+}
+
 class HostLook {
  public:
   explicit HostLook(const Site& site, LibvirtAnswers libvirt = {})
@@ -23,7 +32,7 @@ class HostLook {
 
   bool lacks(const std::string& need) {
     const auto name = need.substr(need.find(':') + 1);
-    if (libvirt_.lacking.contains(need)) return true;
+    if (libvirt_.lacking.contains(need) || has_other_block_device(site_, need)) return true;
     if (const auto bridge = libvirt_.bridges.find(need); bridge != libvirt_.bridges.end())
       return !interface_works(site_, bridge->second);
     if (const auto path = libvirt_.paths.find(need); path != libvirt_.paths.end())
@@ -95,7 +104,7 @@ need::Needs needs_beyond_record(const GuestEntry& guest, const guestxml::Binding
 
 bool is_missed_in_silence(const std::string& need) {
   return need.starts_with(need::kShared) || need.starts_with(need::kMounted) ||
-         need.starts_with(need::kState);
+         need.starts_with(need::kState) || need.starts_with(need::kSameDevice);
 }
 
 // A guest that Wardom recovers has run, and so has its state, unless a check has seen that there is
@@ -207,7 +216,10 @@ std::optional<std::string> lacking_state(const Site& site, const GuestEntry& gue
   for (const auto& one : guest.needs)
     if (is_missed_in_silence(one) && host.lacks(one))
       return "this host " + need::lack_text(one, guest.name) +
-             "; restore that, or run `wardomctl guest protect " + guest.name + "` to do without it";
+             (one.starts_with(need::kSameDevice)
+                  ? ""
+                  : "; restore that, or run `wardomctl guest protect " + guest.name +
+                        "` to do without it");
   return std::nullopt;
 }
 

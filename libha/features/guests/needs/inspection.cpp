@@ -14,10 +14,13 @@
 #include "libha/core/base/named_disk.hpp"
 #include "libha/core/base/utf8.hpp"
 #include "libha/core/model/needs.hpp"
+#include "libha/features/guests/disks/block_identity.hpp"
+#include "libha/features/guests/disks/guest_disks.hpp"
 #include "libha/features/guests/needs/ceph_disks.hpp"
 #include "libha/features/guests/needs/kernel_facts.hpp"
 #include "libha/features/guests/needs/libvirt_facts.hpp"
 #include "libha/features/guests/needs/path_probe.hpp"
+#include "libha/features/guests/needs/recorded_images.hpp"
 
 namespace wardom::needs {
 namespace {
@@ -83,6 +86,7 @@ class Inspector {
     if (subject_.host != kNoHost) bind_to_local_images();
     judge_ceph();
     for (const auto& thing : things) need_waived_device(thing);
+    need_same_block_devices();
     collect_needs();
     return std::move(report_);
   }
@@ -243,6 +247,31 @@ class Inspector {
                              : need::make(need::kHostDevice, thing.name + "=" + model(thing.name)));
     remark({identity, "only a host that has such a device there can take the guest",
             "if any device will do, or a libvirt hook makes it, also give --waive " + identity});
+  }
+
+  // Another host may have a disk of its own by that name. A device that was seen once stays.
+  void need_same_block_devices() {
+    const auto guest = guestdisks::disks_of(subject_.xml).value_or(guestdisks::GuestDisks{});
+    for (const auto& disk : guest.disks) {
+      const auto& path = disk.source;
+      const auto is_waived = [&](const std::string& name) {
+        return local_.contains(name) && listed(report_.waived, name);
+      };
+      const bool is_device =
+          is_waived("block:" + path) || (path.starts_with("/dev/") && is_waived("file:" + path));
+      if (!guestdisks::is_written(disk) || !is_device || waives("identity:" + path)) continue;
+      const auto seen = std::ranges::find_if(subject_.recorded, [&](const std::string& one) {
+        return one.starts_with(need::kSameDevice) && one.ends_with("=" + path);
+      });
+      if (seen != subject_.recorded.end())
+        vital_.push_back(*seen);
+      else if (const auto id = guestdisks::device_identity(path, site_.sysfs))
+        vital_.push_back(need::make(need::kSameDevice, *id + "=" + path));
+      else
+        continue;
+      remark({"identity:" + path, "the guest starts on no host that has another device there",
+              "if any device will do, as for swap, also give --waive identity:" + path});
+    }
   }
 
   // A model that was seen once stays: a guest that is off may be held, and checked, anywhere.
@@ -414,6 +443,8 @@ class Inspector {
         std::ranges::find_if(of_xml, [](const auto& one) { return one.starts_with(need::kDisk); });
     wanted.insert(wanted.end(), of_xml.begin(), disks);
     std::ranges::stable_partition(more_, [&](const auto& one) { return !listed(of_xml, one); });
+    if (site_.other_domains)
+      std::ranges::copy(images_to_record(site_, subject_).needs(), std::back_inserter(wanted));
     wanted.insert(wanted.end(), more_.begin(), more_.end());
     wanted.insert(wanted.end(), disks, of_xml.end());
     report_.needs = need::fit(wanted, report_.guest);

@@ -21,6 +21,8 @@ struct Site {
   std::string sysfs{"/sys"};
   std::string lvm_root{};  // before the /run and /dev in which LVM shows its groups
   std::shared_ptr<CephFacts> ceph{make_ceph_facts()};  // one for all copies of this site
+  bool other_domains{false};  // then a record has the ids of its guest's images
+  std::string status_dir{"/run/libvirt/qemu"};
 };
 
 }  // namespace wardom::needs

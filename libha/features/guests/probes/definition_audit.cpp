@@ -1,8 +1,11 @@
 #include "libha/features/guests/probes/definition_audit.hpp"
 
+#include <algorithm>
+#include <iterator>
 #include <set>
 
 #include "libha/core/model/local_disks.hpp"
+#include "libha/features/guests/disks/shared_images.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -55,10 +58,35 @@ void DefinitionAudit::begin(const GuestEntry& entry, Audited& audited, Instant n
       Instant::never(),
       true,
       audited.unanswered,
-      entry.name};
+      entry.name,
+      audited.conflict};
   inspections_.run(audited.subject, [this, guest = entry.guest, now](const auto& report) {
-    finish(guest, report, now);
+    compare_images(guest, report, now);
   });
+}
+
+// No hook sees a disk that is plugged in. A snapshot is not worth a read of all domains.
+// Ids that stay out of the record are asked about at the next start.
+void DefinitionAudit::compare_images(GuestId guest, const Result<needs::Report>& result,
+                                     Instant began) {
+  const auto before = ImageIds::of(audited_.at(guest).subject.recorded);
+  const auto found = result ? ImageIds::of(result.value().needs) : before;
+  if (!guestdisks::writes_another_disk(before, found)) {
+    audited_.at(guest).conflict.clear();
+    return finish(guest, result, began);
+  }
+  const auto answered = [this, guest, result, began, before](const Result<std::string>& owner) {
+    auto report = result.value();
+    if (owner) audited_.at(guest).conflict = owner.value();
+    if (!owner || !owner.value().empty()) {
+      std::erase_if(report.needs, [](const auto& one) { return one.starts_with(need::kImages); });
+      std::ranges::copy(before.needs(), std::back_inserter(report.needs));
+      report.needs = need::fit(report.needs, guest);
+      report.again = std::chrono::minutes{1};
+    }
+    finish(guest, report, began);
+  };
+  outputs_.search_images(guest, found.without(before), answered);
 }
 
 void DefinitionAudit::finish(GuestId guest, const Result<needs::Report>& result, Instant began) {
@@ -85,14 +113,23 @@ void DefinitionAudit::finish(GuestId guest, const Result<needs::Report>& result,
                    unsafe ? report.name + ": recovery is suspended: " + report.refusals.front().id +
                                 ": " + report.refusals.front().why
                           : report.name + ": recovery is no longer suspended"});
+  if (need::has_kind(found, need::kSameDevice) && !need::has_kind(recorded, need::kSameDevice))
+    outputs_.tell({core::Severity::warning, "libvirt", self_, guest, RecoveryId{}, core::Step::none,
+                   report.name + " writes a waived block device, and starts on no host that has " +
+                       "another one at its path; `wardomctl guest check` shows where it can run"});
   recorded = found;
   outputs_.record({guest, report.name, audited.subject.xml, 0, 0, std::move(found)});
 }
 
 void DefinitionAudit::add_problems(std::vector<core::Problem>& problems) const {
-  for (const auto& [guest, audited] : audited_)
+  for (const auto& [guest, audited] : audited_) {
+    if (!audited.conflict.empty())
+      problems.push_back({"disk-of-another-domain"_problem,
+                          core::about_guest(audited.name),
+                          {{"what", audited.conflict}}});
     if (audited.unanswered >= kUnansweredAudits)
       problems.push_back({"guest-check-unanswered"_problem, core::about_guest(audited.name)});
+  }
 }
 
 }  // namespace wardom::daemon

@@ -12,6 +12,7 @@
 #include "libha/base/proc/process.hpp"
 #include "libha/base/proc/replace_file.hpp"
 #include "libha/core/guests/start_problems.hpp"
+#include "libha/core/model/needs.hpp"
 #include "libha/features/guests/disks/disk_keys.hpp"
 #include "libha/features/guests/disks/disk_list.hpp"
 #include "libha/features/guests/disks/disk_seniority.hpp"
@@ -153,7 +154,10 @@ struct DiskGuard::Shared {
   DisksByGuest known;           // the list; from an earlier daemon until the volume is read
   std::set<GuestId> looked_at;  // as `declared` has them, and all their disks were found
   std::set<GuestId> off;
+  bool has_read_all{false};  // tables, at some time
   guestdisks::DiskSeniority seniority;
+  std::set<std::string> juniors;
+  std::set<std::string> told_juniors;  // in the hosts' tables
   std::optional<std::string> written;
   guestdisks::Clusters clusters;
   std::string trouble;
@@ -162,8 +166,9 @@ struct DiskGuard::Shared {
 
 void DiskGuard::Shared::store() {
   auto guests = listed(known);
-  seniority.note(guests);
-  auto text = guestdisks::encode_disk_list(seniority.applied(std::move(guests), off));
+  seniority.note(guests, has_read_all);
+  juniors = seniority.juniors(guests, off, told_juniors);
+  auto text = guestdisks::encode_disk_list(guestdisks::without_juniors(std::move(guests), juniors));
   if (text == written && trouble.empty()) return;
   const auto stored = proc::replace_file(list_path, text);
   trouble = stored ? "" : stored.error().message;
@@ -285,14 +290,22 @@ void DiskGuard::look(const core::Member& member) {
     declared[guest.guest] = guest;
   }
   std::erase_if(parsed_, [&](const auto& one) { return !declared.contains(one.first); });
+  std::set<std::string> told;
+  for (const HostId host : member.evidence().members())
+    for (const auto& offer : member.offers(host))
+      if (offer.starts_with(need::kJuniorDisk)) told.insert(offer);
   const std::lock_guard lock(shared_->mutex);
   auto& known = shared_->known;
   const auto gone = [&](const auto& one) { return !declared.contains(one.first); };
   const bool shrunk = member.reads_all() && std::erase_if(known, gone) > 0;
   shared_->off.swap(off);
-  if (!shrunk && off == shared_->off && declared == shared_->declared && shared_->written &&
-      shared_->trouble.empty())
+  shared_->told_juniors.swap(told);
+  const bool completes = member.reads_all() && !std::exchange(shared_->has_read_all, true);
+  if (!shrunk && !completes && declared == shared_->declared && shared_->written &&
+      shared_->trouble.empty()) {
+    if (off != shared_->off || told != shared_->told_juniors) shared_->store();
     return;
+  }
   for (const auto& [id, guest] : declared) {
     const auto before = shared_->declared.find(id);
     if (!extends(known[id], guest) ||
@@ -323,6 +336,11 @@ void DiskGuard::learn(const guestdisks::Clusters& clusters) {
 std::vector<std::string> DiskGuard::conflicts() const {
   const std::lock_guard lock(shared_->mutex);
   return shared_->conflicts;
+}
+
+std::vector<std::string> DiskGuard::offers() const {
+  const std::lock_guard lock(shared_->mutex);
+  return {shared_->juniors.begin(), shared_->juniors.end()};
 }
 
 void DiskGuard::check(const std::string& xml,

@@ -30,6 +30,8 @@ class DiskGuard {
   void learn(const guestdisks::Clusters& clusters);
   // Items for HostTable::missing (core::kDiskConflict).
   std::vector<std::string> conflicts() const;
+  // Items for HostTable::offers (need::kJuniorDisk).
+  std::vector<std::string> offers() const;
   // Why the guest cannot be protected; nullopt: it can. `answer` is called from another thread, and
   // not after the destructor has returned.
   void check(const std::string& xml, std::function<void(std::optional<std::string>)> answer);

@@ -16,7 +16,9 @@ namespace {
 constexpr Duration kNfsPollInterval = std::chrono::seconds{5};
 
 needs::Site site_of(const Config& config, const std::string& libvirt_uri) {
-  return {{config.guests.shared_paths.begin(), config.guests.shared_paths.end()}, libvirt_uri};
+  return {.shared_paths = {config.guests.shared_paths.begin(), config.guests.shared_paths.end()},
+          .libvirt_uri = libvirt_uri,
+          .other_domains = config.domains.size() > 1};
 }
 
 }  // namespace
@@ -36,7 +38,7 @@ GuestNeeds::GuestNeeds(boost::asio::io_context& io, const Config& config, HostId
       inspections_(io, site_),
       audit_(inspections_, self,
              {[this](core::GuestDefinition checked) { outputs_.submit(std::move(checked)); },
-              outputs_.tell}),
+              outputs_.tell, outputs_.search_images}),
       disk_copies_(io, site_, state_dir / disk_copy::kNotesFolder, self,
                    {outputs_.submit, outputs_.tell}),
       releases_nfs_locks_(config.guests.release_nfs_locks),

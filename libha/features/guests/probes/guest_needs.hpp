@@ -20,6 +20,7 @@ class GuestNeeds {
   struct Outputs {
     std::function<void(core::Input)> submit;
     std::function<void(core::Note)> tell;
+    DefinitionAudit::ImageSearch search_images;
   };
   GuestNeeds(boost::asio::io_context& io, const Config& config, HostId self,
              const std::string& libvirt_uri, const std::filesystem::path& state_dir,
@@ -32,7 +33,7 @@ class GuestNeeds {
   }
   // What libvirt offers; it goes on to the core with this host's free huge pages.
   void on_offers(std::vector<std::string> offers);
-  // StallWatch::offers(), which go on with the next every_second().
+  // Those of StallWatch and DiskGuard, which go on with the next every_second().
   void set_store_offers(std::vector<std::string> offers) { store_offers_ = std::move(offers); }
 
   std::optional<std::string> last_check(GuestId guest, const std::string& xml) {

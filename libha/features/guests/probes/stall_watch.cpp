@@ -1,8 +1,11 @@
 #include "libha/features/guests/probes/stall_watch.hpp"
 
 #include <algorithm>
+#include <fstream>
 #include <ranges>
+#include <tuple>
 
+#include "libha/base/proc/replace_file.hpp"
 #include "libha/base/text/join.hpp"
 #include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/needs.hpp"
@@ -44,11 +47,42 @@ bool name_same_waits(const core::DiskWaits& first, const core::DiskWaits& second
 
 }  // namespace
 
+StallWatch::StallWatch(needs::Site site, const core::FailurePolicy& policy,
+                       std::string answered_file, std::function<void(core::DisksWaiting)> report)
+    : site_(std::move(site)),
+      missing_after_(core::store_missing_after(policy)),
+      report_(std::move(report)),
+      answered_file_(std::move(answered_file)) {
+  std::ifstream file(answered_file_);
+  for (std::string name; std::getline(file, name);) answered_.insert(name);
+}
+
+// A store is forgotten with its monitor: a logical volume is not active while its guest is off.
+void StallWatch::store_answered() {
+  bool changed = false;
+  for (const auto& [name, monitor] : monitors_)
+    if (monitor.store.guests.empty())
+      changed = answered_.erase(name) > 0 || changed;
+    else if (monitor.has_answered())
+      changed = answered_.insert(name).second || changed;
+  if (!changed) return;
+  std::string text;
+  for (const auto& name : answered_) text.append(name).append("\n");
+  std::ignore = proc::replace_file(answered_file_, text);
+}
+
+void StallWatch::recall(const std::vector<GuestEntry>& guests) {
+  for (const auto& entry : guests) xml_[entry.guest] = entry.xml;
+}
+
 void StallWatch::poll(const core::Member& member, Instant now) {
+  follow_ends(member, now);
   choose_guests(member, now);
   if (has_arrived(search_)) take(search_.get(), now);
   if (!search_.valid() && now >= next_search_) {
     next_search_ = now + kStoreSearchInterval;
+    searching_.clear();
+    for (const auto& [guest, xml] : xml_) searching_.insert(guest);
     search_ = in_background("store-search",
                             [site = site_, xml = xml_] { return find_stores(site, xml); });
   }
@@ -59,22 +93,55 @@ void StallWatch::poll(const core::Member& member, Instant now) {
     return listed;
   };
   const bool late = heartbeats_are_late(member, now);
-  for (auto& [name, monitor] : monitors_)
+  const auto ended = member.ended_guests();
+  auto awaited = ended;
+  for (const auto& one : undrained_)
+    if (one.second <= now) awaited.insert(one);
+  for (auto& [name, monitor] : monitors_) {
+    for (const auto& [guest, since] : awaited)
+      if (monitor.store.guests.contains(guest)) monitor.probe_after(since);
     monitor.poll(site_, late || is_awaited(monitor.store), connections, now);
+  }
+  store_answered();
   // One that hangs is kept, so that its store never gets a second thread.
   std::erase_if(monitors_, [](const auto& one) {
     return one.second.store.guests.empty() && !one.second.is_probing();
   });
 
   auto found = find_waits(member, connections, now);
+  for (const auto& [guest, since] : ended)
+    if (parting_.contains(guest) && has_answered(guest, since) && !found.guests.contains(guest))
+      found.answered[guest] = since;
   const bool any = !found.guests.empty();
   if (name_same_waits(found.guests, waiting_.guests) && found.unwatched == waiting_.unwatched &&
-      found.peers_guests == waiting_.peers_guests &&
+      found.peers_guests == waiting_.peers_guests && found.answered == waiting_.answered &&
       (!any || now - reported_ < kWaitReportInterval))
     return;
   waiting_ = std::move(found);
   reported_ = now;
   report_(waiting_);
+}
+
+bool StallWatch::has_answered(GuestId guest, Instant since) const {
+  return searched_.contains(guest) && !incomplete_.contains(guest) &&
+         std::ranges::all_of(std::views::values(monitors_), [&](const StoreMonitor& monitor) {
+           return !monitor.store.guests.contains(guest) || monitor.answered_since(since);
+         });
+}
+
+// A guest that is stopped in a stall may be started elsewhere later. A new monitor could not tell a
+// server that hangs from one that takes no probes.
+void StallWatch::follow_ends(const core::Member& member, Instant now) {
+  for (const GuestId guest : held_)
+    if (core::runs(member.seen_here(guest))) undrained_[guest] = now + kPollInterval;
+  const auto is_over = [&](const auto& one) {
+    const auto* wait = waiting_.find(one.first);
+    if (!held_.contains(one.first)) return true;
+    if (now < one.second) return false;
+    return wait != nullptr ? wait->writes == core::DiskWait::Writes::failed
+                           : has_answered(one.first, one.second);
+  };
+  if (std::erase_if(undrained_, is_over) > 0) revision_ = 0;
 }
 
 // A store stays watched after its guests have left, until it answers: none is to come back before.
@@ -91,7 +158,8 @@ void StallWatch::choose_guests(const core::Member& member, Instant now) {
   parting_.clear();
   for (const auto& own : member.own_table().guests) {
     if (!core::is_active(own.phase) ||
-        (own.wanted != Wanted::running && !own.parting && !core::runs(member.seen_here(own.guest))))
+        (own.wanted != Wanted::running && !own.parting && !undrained_.contains(own.guest) &&
+         !core::runs(member.seen_here(own.guest))))
       continue;
     xml[own.guest] = own.xml;
     held_.insert(own.guest);
@@ -123,12 +191,14 @@ void StallWatch::choose_guests(const core::Member& member, Instant now) {
 
 // What was found earlier outlasts a name server that went with the store.
 void StallWatch::take(GuestStores found, Instant now) {
+  searched_ = searching_;
   incomplete_ = std::move(found.incomplete);
   without_probe_ = std::move(found.without_probe);
   if (!incomplete_.empty()) next_search_ = std::min(next_search_, now + kStoreSearchRetry);
   for (auto& [name, monitor] : monitors_)
     std::erase_if(monitor.store.guests, [&](GuestId one) { return !incomplete_.contains(one); });
   for (auto& [name, store] : found.by_name) {
+    if (!monitors_.contains(name) && answered_.contains(name)) monitors_[name].recall_answer();
     store.guests.merge(monitors_[name].store.guests);
     monitors_[name].store = std::move(store);
   }

@@ -22,13 +22,15 @@ namespace wardom::daemon {
 class StallWatch {
  public:
   static constexpr Duration kPollInterval = std::chrono::milliseconds{250};
+  // While the core waits for a probe.
+  static constexpr Duration kHurriedPollInterval = std::chrono::milliseconds{20};
 
-  StallWatch(needs::Site site, const core::FailurePolicy& policy,
-             std::function<void(core::DisksWaiting)> report)
-      : site_(std::move(site)),
-        missing_after_(core::store_missing_after(policy)),
-        report_(std::move(report)) {}
+  // `answered_file`: for the next daemon of this boot, the watched stores that have answered.
+  StallWatch(needs::Site site, const core::FailurePolicy& policy, std::string answered_file,
+             std::function<void(core::DisksWaiting)> report);
 
+  // These are watched until the own table is read.
+  void recall(const std::vector<GuestEntry>& guests);
   void poll(const core::Member& member, Instant now);
 
   [[nodiscard]] const core::DisksWaiting& waiting() const { return waiting_; }
@@ -44,12 +46,17 @@ class StallWatch {
   [[nodiscard]] core::DisksWaiting find_waits(const core::Member& member,
                                               const StoreMonitor::Connections& connections,
                                               Instant now) const;
+  void store_answered();
+  void follow_ends(const core::Member& member, Instant now);
+  [[nodiscard]] bool has_answered(GuestId guest, Instant since) const;
   [[nodiscard]] bool peers_guests_would_wait(Instant now) const;
   [[nodiscard]] bool is_awaited(const GuestStore& store) const;
 
   const needs::Site site_;
   const Duration missing_after_;
   const std::function<void(core::DisksWaiting)> report_;
+  const std::string answered_file_;
+  std::set<std::string> answered_;      // as in that file
   std::uint64_t revision_{0};           // of the board, when the guests were chosen
   std::map<GuestId, std::string> xml_;  // of all guests whose stores are watched
   std::set<GuestId> asked_;             // other hosts' guests that wait there
@@ -57,6 +64,10 @@ class StallWatch {
   std::set<GuestId> parting_;           // own guests that are being stopped
   std::set<GuestId> incomplete_;        // as in GuestStores
   std::set<GuestId> without_probe_;     // likewise
+  std::set<GuestId> searched_;          // their stores have monitors
+  std::set<GuestId> searching_;
+  // Held guests that have run, until their stores have answered since their end.
+  std::map<GuestId, Instant> undrained_;
   // The running guests of other hosts that lack the state volume.
   std::map<HostId, std::set<GuestId>> of_lone_hosts_;
   std::future<GuestStores> search_;

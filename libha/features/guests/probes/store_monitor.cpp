@@ -58,12 +58,13 @@ void StoreMonitor::poll(const needs::Site& site, bool urgent, const Connections&
   const auto interval = cannot_be_probed()        ? kUnwelcomeProbeInterval
                         : urgent || silent_since_ ? kUrgentProbeInterval
                                                   : kCalmProbeInterval;
-  if (is_probing() || store.guests.empty() || (probed_at_ && now - *probed_at_ < interval)) return;
+  const bool wanted = probed_at_ < wanted_after_ && !cannot_be_probed();
+  if (is_probing() || store.guests.empty() || (!wanted && probed_at_ > now - interval)) return;
   probed_at_ = now;
   if (store.kind == Kind::device) completed_ = completed_requests(site, *store.paths.begin());
   // These probes cost a login, or a line in the server's log. Their clients ping every 5 s.
   if ((store.kind == Kind::ceph || store.kind == Kind::server || store.kind == Kind::portal) &&
-      !urgent && answers(now) && now - last_served(site, connections, now) < interval)
+      !urgent && !wanted && answers(now) && now - last_served(site, connections, now) < interval)
     return;
   probe_ = in_background("store-probe", [site, copy = store] { return probe_store(site, copy); });
   if (is_probing() && !silent_since_ && !cannot_be_probed()) silent_since_ = now;
@@ -72,8 +73,8 @@ void StoreMonitor::poll(const needs::Site& site, bool urgent, const Connections&
 // What has never worked may be the probe's fault. Probes fill the queue of a server that takes one
 // client only, so its later silence means nothing either.
 void StoreMonitor::take(StoreProbed result) {
-  has_answered_ = has_answered_ || result == StoreProbed::answers;
-  if (!has_answered_ && (result != StoreProbed::silent || cannot_be_probed()))
+  if (result == StoreProbed::answers) answered_ = probed_at_;
+  if (!answered_ && (result != StoreProbed::silent || cannot_be_probed()))
     result = StoreProbed::unknown;
   last_ = result;
   if (result == StoreProbed::answers || result == StoreProbed::unknown)

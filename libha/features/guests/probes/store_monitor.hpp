@@ -3,6 +3,7 @@
 // shows that the store has answered anybody on this host. Never blocks. One thread.
 #pragma once
 
+#include <algorithm>
 #include <functional>
 #include <future>
 #include <optional>
@@ -20,6 +21,16 @@ class StoreMonitor {
 
   // Call it several times a second. `urgent`: probes every second.
   void poll(const needs::Site& site, bool urgent, const Connections& connections, Instant now);
+
+  // It has answered an earlier daemon's probes, so it is not one that takes none.
+  void recall_answer() { answered_ = Instant{}; }
+  [[nodiscard]] bool has_answered() const { return answered_.has_value(); }
+  // The next poll() begins a probe, unless one has begun since then.
+  void probe_after(Instant then) { wanted_after_ = std::max(wanted_after_, then); }
+  // A probe that began since then was answered, or the store cannot be probed.
+  [[nodiscard]] bool answered_since(Instant then) const {
+    return answered_ >= then || cannot_be_probed();
+  }
 
   // Zero: it answers, or that is not known.
   [[nodiscard]] Duration waited(Instant now) const;
@@ -44,8 +55,9 @@ class StoreMonitor {
   std::optional<Instant> probed_at_;
   std::optional<StoreProbed> last_;
   std::optional<Instant> silent_since_;
-  bool has_answered_{false};
-  std::uint64_t completed_{0};  // requests of a block device
+  Instant wanted_after_;
+  std::optional<Instant> answered_;  // when the last probe began that was
+  std::uint64_t completed_{0};       // requests of a block device
 };
 
 }  // namespace wardom::daemon

@@ -193,20 +193,26 @@ struct GuestsWorld {
 };
 
 struct GuestsRig : GuestsWorld {
-  explicit GuestsRig(const MigrationPolicy& migration = {})
-      : queue{table, guests, {evidence, board, capacity, table, migration}, migrator} {}
+  explicit GuestsRig(const MigrationPolicy& migration = {}, bool answered = false)
+      : as_in_wardomd(answered),
+        queue{table, guests, {evidence, board, capacity, table, migration}, migrator} {}
 
+  const bool as_in_wardomd;  // stores are probed, and there are other domains
   const Timing& timing{evidence.timing()};
   FailurePolicy policy;
   OwnTable table{evidence, board};
   LocalGuests guests{kSelf};
   KillList kill_list{table, guests};
-  LateWrites late_writes{evidence, table, guests, kill_list};
+  LateWrites late_writes{evidence, table, guests, kill_list, as_in_wardomd};
   GuestRecorder recorder{board, table, guests, policy};
   ClaimRequests requests{board, table, guests};
   LockReleaseGate release_gate{evidence, board, table};
-  Starter starter{evidence,    board,    table,    guests,       kill_list,
-                  late_writes, recorder, requests, release_gate, 1};
+  Starter starter{
+      evidence,     board,
+      table,        guests,
+      kill_list,    late_writes,
+      recorder,     requests,
+      release_gate, {.failures = {}, .parallel_starts = 1, .other_domains = as_in_wardomd}};
   Stopper stopper{timing,      board,   table,    guests,
                   late_writes, starter, recorder, IsolationResponse::kill};
   PacemakerGuests pacemaker{timing, table, guests, late_writes, requests, starter, stopper};
@@ -276,5 +282,9 @@ std::vector<wire::ShownProblem> problems_of(const Part& part, Time... now) {
   part.add_problems(list, now...);
   return in_words(list);
 }
+
+struct DaemonRig : GuestsRig {
+  DaemonRig() : GuestsRig({}, true) {}
+};
 
 }  // namespace wardom::core::sample

@@ -424,4 +424,17 @@ TEST_CASE_METHOD(MigrationRig, "offer_ends_when_the_target_enters_maintenance", 
   CHECK_FALSE(entry().hand_over);
 }
 
+TEST_CASE_METHOD(MigrationRig, "guest_of_an_unknown_job_is_yielded_to_stay_off", "[migrator]") {
+  offer(MigrationMethod::pre_copy);
+  migrator.on_lease_ended();
+  migrator.adopt_recorded(now());
+  REQUIRE_FALSE(migrator.advance(kWeb, turn));
+  auto found = finish(Act::abort_migration, Running::no);
+  found.stopped = Stopped::migrated;
+  found.sender_unknown = GENERATE(false, true);
+  REQUIRE_FALSE(migrator.on_done(found, turn));
+  CHECK(entry().phase == GuestPhase::yielded);
+  CHECK(entry().wanted == (found.sender_unknown ? Wanted::stopped : Wanted::running));
+}
+
 }  // namespace wardom::core::sample

@@ -11,7 +11,7 @@ namespace {
 struct OperatorRig : GuestsRig {
   Reclaimer reclaimer{board, table, guests, requests, starter, recorder};
   OperatorGuests commands{board,   table, guests,    requests, starter,
-                          stopper, idle,  reclaimer, recorder};
+                          stopper, idle,  reclaimer, recorder, capacity};
 
   void command(GuestVerb verb, Duration shutdown = {}) {
     commands.on_command({kRequest, kWeb, verb, std::chrono::seconds{60}, shutdown, "root"}, turn);

@@ -242,4 +242,26 @@ TEST_CASE_METHOD(GuestsRig, "a_shutdown_refuses_post_copy_until_its_qemu_is_here
   CHECK(is_spared == (has_qemu || is_pacemakers));
 }
 
+TEST_CASE_METHOD(DaemonRig, "first_claim_of_a_dead_daemon_is_confirmed_by_the_next", "[starter]") {
+  auto claim = held_entry();
+  claim.phase = GuestPhase::claimed;
+  load({claim});
+  see(Running::yes);
+  starter.on_owners({kWeb, claim.generation, "unreadable", true}, turn);
+  starter.tick(turn);
+  REQUIRE(starter.unconfirmed().size() == 1);
+  const std::string objection = GENERATE("", "another domain has it");
+  starter.on_owners({kWeb, claim.generation, objection}, turn);
+  starter.tick(turn);
+  CHECK(entry().phase == (objection.empty() ? GuestPhase::holding : GuestPhase::refused));
+  CHECK(entry().xml.empty() != objection.empty());
+}
+
+TEST_CASE_METHOD(DaemonRig, "recovery_asks_no_other_domain", "[starter]") {
+  load();
+  claim_yielded_guest();
+  check_claims();
+  CHECK(grant_listing().guest == kWeb);
+}
+
 }  // namespace wardom::core::sample

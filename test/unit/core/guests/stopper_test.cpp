@@ -79,4 +79,17 @@ TEST_CASE_METHOD(GuestsRig, "guest_that_ignores_its_power_button_is_killed", "[s
   CHECK(problems_of(stopper).size() == 1);
 }
 
+TEST_CASE_METHOD(DaemonRig, "yield_waits_for_a_probe_after_the_guests_end", "[stopper]") {
+  load_running();
+  stopper.tick(seconds{10}, turn);
+  write();
+  stopper.tick(seconds{11}, turn);
+  stopper.on_done(finish(Act::kill, Running::no), now());
+  guests.on_disks({.guests = {}, .answered = {{kWeb, now() - seconds{1}}}});
+  pass(milliseconds{250});
+  CHECK(stopper.tick(std::nullopt, turn).empty());
+  guests.on_disks({.guests = {}, .answered = stopper.ended_guests()});
+  CHECK(stopper.tick(std::nullopt, turn) == std::vector{kWeb});
+}
+
 }  // namespace wardom::core::sample

@@ -23,17 +23,16 @@ struct ScopeRig {
 }  // namespace
 
 TEST_CASE_METHOD(ScopeRig, "only_the_first_in_line_read_all_of_a_large_domain") {
-  const auto whole_at = [&](std::optional<std::size_t> place, bool needs_all = false) {
+  const auto whole_at = [&](std::optional<std::size_t> place) {
     auto lock = as_bystander();
     if (place) lock.ahead = MemberSet{};
     lock.place = place.value_or(0);
-    scope.update(lock, true, needs_all);
+    scope.update(lock, true);
     return scope.whole();
   };
   CHECK(whole_at(1));
   CHECK_FALSE(whole_at(2));
   CHECK_FALSE(whole_at(std::nullopt));
-  CHECK(whole_at(2, true));
 }
 
 TEST_CASE_METHOD(ScopeRig, "a_sweep_covers_the_domain") {
