@@ -551,7 +551,8 @@ std::string Keeper::why_no_volume() const {
 
 std::vector<wire::KeeperTrouble> Keeper::troubles() const {
   auto found = lease_.troubles();
-  if (!running_) found.push_back({why_no_volume(), ""});
+  if (!running_)
+    found.push_back({why_no_volume(), "see `journalctl -u wardom-keeper`; it keeps trying"});
   for (auto& trouble : rollback_.troubles(raw_now())) found.push_back(std::move(trouble));
   setup_.add_to(found, running_.get());
   if (auto guests = daemon_.guests().for_operator()) found.push_back(std::move(*guests));

@@ -119,7 +119,7 @@ class KeeperBackFromACopy(CopyCase):
         self.cluster.must("n3", "systemctl", "restart", "wardom-keeper")
         self.quiet_watch(4.0)
         self.assertEqual(self.cluster.must("n1", *dump), before)
-        self.await_problem("n3", ANY_ID, "used a copy", "reboot this host")
+        self.await_problem("n3", "keeper-trouble", "used a copy", "reboot n3")
         self.cluster.lab("cut", "n3")
         self.cluster.lab("power", "n3", "on")
         self.await_state("n3", "alive", *RUNNING)
