@@ -49,10 +49,10 @@ CHANGES = {
     "wire/keeper_protocol.cpp": [
         ("constexpr ProtocolVersions kSpoken{6, 8};", "constexpr ProtocolVersions kSpoken{6, 9};"),
         ("    out.incarnation(m.yielded);\n",
-         f"    out.incarnation(m.yielded);\n    if (version >= 8) out.u32({MARK});\n"),
+         f"    out.incarnation(m.yielded);\n    if (version >= 9) out.u32({MARK});\n"),
         ("  m.yielded = in.incarnation();\n",
          "  m.yielded = in.incarnation();\n"
-         f"  if (version >= 8 && in.u32() != {MARK}) in.fail();\n"),
+         f"  if (version >= 9 && in.u32() != {MARK}) in.fail();\n"),
     ],
 }
 
