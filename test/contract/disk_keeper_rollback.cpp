@@ -304,8 +304,8 @@ TEST_CASE("restore_fails_while_a_beating_host_does_not_write_its_lost_cell_again
 
 TEST_CASE_METHOD(Watcher, "the_statement_of_a_vote_lapses_only_without_a_daemon") {
   daemon->publish(1, LockVersion{7}, 1ms);
-  while (daemon->heartbeat().votes_under != LockVersion{7}) {
-  }
+  for (int beats = 0; daemon->heartbeat().votes_under != LockVersion{7}; ++beats)
+    REQUIRE(beats < 100);
   for (int beats = 0; beats < 3; ++beats) CHECK(daemon->heartbeat().votes_under == LockVersion{7});
   daemon.reset();
   wait_for_slot(site, 2, [](const Slot& slot) { return slot.votes_under == LockVersion{}; });

@@ -42,10 +42,9 @@ class DefinitionCase(SlipCase):
         self.cluster.lab("service", "n1", "wardomd", "stop")
         self.await_state("n1", "daemon-down", "n2", "n3")
 
-    def reboot(self) -> None:
+    def reboot(self, state: str = "dead") -> None:
         self.cluster.lab("cut", "n1")
-        self.await_state("n1", ("suspect", "dead"), "n2", "n3")
-        time.sleep(NOTICED_S)
+        self.await_state("n1", state, "n2", "n3")
         self.cluster.heal()
 
 
@@ -94,7 +93,7 @@ class DefinedAnewAfterABoot(DefinitionCase):
         self.cluster.ctl("n2", "disarm")
         self.cluster.ctl("n2", *SHUTDOWN, "--guests-only")
         self.cluster.must("n1", "virsh", "undefine", "g1")
-        self.reboot()
+        self.reboot("suspect")  # a disarmed domain gives no verdict
         time.sleep(NOTICED_S)
         xml = self.cluster.must("n1", "cat", GUEST_XML.format("g1"))
         self.cluster.must("n1", "virsh", "define", "/dev/stdin",
@@ -227,6 +226,8 @@ class SnapshotOfATransientGuest(DefinitionCase):
         self.cluster.must("n1", "rm", "-f", FILE)  # the snapshot writes it again
         time.sleep(NOTICED_S)
         self.reboot()
+        eventually("n1 has reported its memory", lambda: "has 0 MiB" not in self.cluster.run(
+            "n1", "wardomctl", "guest", "start", "g1", "--on", "n1").stderr)
         for host in ("n1", "n1", "n2"):
             self.assert_refused("n1", "wardomctl guest stop g1", "wardomctl", "guest", "start",
                                 "g1", "--on", host)

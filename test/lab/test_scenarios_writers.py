@@ -21,10 +21,15 @@ from test_scenarios_stall import store_blocked
 
 # isort: split
 from labkit import host as lab_hosts, migrations, services
-from labkit.layout import STORAGE_SERVER
+from labkit.layout import GUEST_PORT, STORAGE_SERVER
 
 AGENT = ("env", "OCF_RESOURCE_INSTANCE=vm", f"OCF_RESKEY_config={GUEST_XML.format('g1')}",
          "/usr/lib/ocf/resource.d/wardom/Guest")
+# In one command, so that no probe notices the stall first. The field after the state is the
+# length of the send queue; a probe's is shorter than a sector.
+KILL_WITH_A_WRITE_QUEUED = (
+    f"until grep -qP ':{GUEST_PORT:04X} 01 (?!00000[01])' /proc/net/tcp; do :; done; "
+    "kill -9 $(cat /run/libvirt/qemu/g1.pid)")
 # Answers every query for an IPv4 address with the storage server's.
 NAME_SERVER = f"""
 import os, socket
@@ -61,14 +66,14 @@ class WriterCase(SlipCase):
 
     def lose_sight_of_a_migration(self, fails: bool) -> None:
         """The wardomd of n1 is down while its job goes on."""
-        self.add_hook("n2", '[ "$2" = start ] || exit 0\ntouch /run/held\n'
-                            f'while [ -e /run/held ]; do sleep 0.1; done\nexit {int(fails)}')
+        self.add_hook("n2", '[ "$2" = start ] || exit 0\nmkfifo /run/held\n'
+                            f'timeout 60 cat /run/held\nexit {int(fails)}')
         self.begin("n1", "wardomctl", "guest", "migrate", "g1", "n2")
         eventually("the job has begun",
                    lambda: self.cluster.run("n2", "test", "-e", "/run/held").returncode == 0)
         for verb in ("kill", "stop"):
             services.request(self.cluster.record, self.cluster.record.host("n1"), verb, "wardomd")
-        self.cluster.must("n2", "rm", "/run/held", TEST_HOOK)
+        self.cluster.must("n2", "sh", "-ec", f"rm {TEST_HOOK}; : >/run/held")
 
     def runners(self) -> list[str]:
         return self.cluster.truth()["g1"]["running_on"]
@@ -204,8 +209,7 @@ class CrashAsAStallBegins(WriterCase):
         self.cluster.install_script("n1", "/usr/bin/ss", "#!/bin/sh\n")
         time.sleep(NOTICED_S)
         with store_blocked(self.cluster, "n1"):
-            self.cluster.must("n1", "sh", "-c",
-                              "sleep 0.2; kill -9 $(cat /run/libvirt/qemu/g1.pid)")
+            self.cluster.must("n1", "timeout", "20", "sh", "-c", KILL_WITH_A_WRITE_QUEUED)
             self.quiet_watch(8.0)
             self.await_problem("n1", "guest-write-pending", "g1")
         self.await_elsewhere()
