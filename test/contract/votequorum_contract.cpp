@@ -1,9 +1,12 @@
 // VotequorumDevice against real corosyncs, each in namespaces of its own.
 #include <corosync/votequorum.h>
 
+#include <atomic>
 #include <ctime>
+#include <thread>
 
 #include "corosync_hosts.hpp"
+#include "libha/adapters/cluster/corosync/cmap_handles.hpp"
 #include "libha/adapters/cluster/corosync/votequorum_device.hpp"
 
 using namespace corosyncs;
@@ -403,6 +406,23 @@ TEST_CASE("a ring goes on as soon as the vote is given", "[votequorum]") {
         return quorum.look([](Client& c) { return c.quorum.back().nodes == ids({1, 2}); });
       },
       1500ms));
+}
+
+// Without corosync, each attempt creates a handle and frees it again.
+TEST_CASE("threads that connect to cmap at once never share a handle", "[votequorum]") {
+  if (!possible()) return;
+  Ring ring(1, kProvider);
+  if (!possible(&ring)) return;
+  std::atomic<int> other_errors{0};
+  ring.hosts.host(1).inside([&] {
+    std::vector<std::jthread> threads(4);
+    for (auto& thread : threads)
+      thread = std::jthread([&] {
+        for (int attempt = 0; attempt < 20'000; ++attempt)
+          if (cmap_handle_t cmap = 0; open_cmap(&cmap) != CS_ERR_LIBRARY) ++other_errors;
+      });
+  });
+  CHECK(other_errors == 0);
 }
 
 TEST_CASE("a frozen corosync blocks neither vote nor the end", "[votequorum]") {

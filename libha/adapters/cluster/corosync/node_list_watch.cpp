@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "libha/adapters/cluster/corosync/adapter_thread.hpp"
+#include "libha/adapters/cluster/corosync/cmap_handles.hpp"
 
 namespace wardom {
 namespace {
@@ -66,9 +67,9 @@ class NodeListWatch::Impl {
 
   void run() {
     while (!thread_.stopping()) {
-      if (cmap_handle_t cmap = 0; cmap_initialize(&cmap) == CS_OK) {
+      if (cmap_handle_t cmap = 0; open_cmap(&cmap) == CS_OK) {
         follow(cmap);
-        cmap_finalize(cmap);
+        close_cmap(cmap);
         thread_.emit(changed_, corosync_conf::NodeList{});
       }
       if (!thread_.stopping()) thread_.sleep_until_woken(kNodeListRetry);
@@ -81,10 +82,9 @@ class NodeListWatch::Impl {
     constexpr std::int32_t kEvents =
         CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_MODIFY | CMAP_TRACK_PREFIX;
     const auto ignore = [](auto...) {};  // any event makes the whole list stale
-    cmap_track_handle_t track = 0;
     int fd = -1;
     if (cmap_fd_get(cmap, &fd) != CS_OK ||
-        cmap_track_add(cmap, kNodePrefix, kEvents, ignore, nullptr, &track) != CS_OK)
+        track_cmap(cmap, kNodePrefix, kEvents, ignore, nullptr) != CS_OK)
       return;
     bool stale = true;
     while (!thread_.stopping()) {

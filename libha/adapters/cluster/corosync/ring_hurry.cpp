@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "libha/adapters/cluster/corosync/adapter_thread.hpp"
+#include "libha/adapters/cluster/corosync/cmap_handles.hpp"
 
 namespace wardom {
 namespace {
@@ -27,9 +28,9 @@ using SteadyTime = std::chrono::steady_clock::time_point;
 // A connection to one of corosync's maps.
 class Map {
  public:
-  explicit Map(cmap_map_t which) : open_(cmap_initialize_map(&handle_, which) == CS_OK) {}
+  explicit Map(cmap_map_t which) : open_(open_cmap(&handle_, which) == CS_OK) {}
   ~Map() {
-    if (handle_ != 0) cmap_finalize(handle_);  // also where only the choice of the map has failed
+    if (handle_ != 0) close_cmap(handle_);  // also where only the choice of the map has failed
   }
   Map(const Map&) = delete;
   Map& operator=(const Map&) = delete;

@@ -19,6 +19,7 @@
 #include <utility>
 
 #include "libha/adapters/cluster/corosync/adapter_thread.hpp"
+#include "libha/adapters/cluster/corosync/cmap_handles.hpp"
 #include "libha/adapters/cluster/corosync/device_registrar.hpp"
 #include "libha/base/proc/clock.hpp"
 
@@ -208,15 +209,14 @@ void VotequorumDevice::Impl::run() {
 }
 
 bool VotequorumDevice::Impl::connect(std::string* reason) {
-  auto error = cmap_initialize(&cmap_);
+  auto error = open_cmap(&cmap_);
   have_cmap_ = error == CS_OK;
   if (error == CS_OK) error = cmap_fd_get(cmap_, &cmap_fd_);
-  cmap_track_handle_t track = 0;
   constexpr std::int32_t kAll = CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_MODIFY;
-  if (error == CS_OK) error = cmap_track_add(cmap_, kReloading, kAll, key_changed, this, &track);
+  if (error == CS_OK) error = track_cmap(cmap_, kReloading, kAll, key_changed, this);
   for (const char* prefix : kPrefixes)
     if (error == CS_OK)
-      error = cmap_track_add(cmap_, prefix, kAll | CMAP_TRACK_PREFIX, key_changed, this, &track);
+      error = track_cmap(cmap_, prefix, kAll | CMAP_TRACK_PREFIX, key_changed, this);
   if (error != CS_OK) {
     *reason = "corosync cannot be reached: " + words_of(error);
     return false;
@@ -361,7 +361,7 @@ bool VotequorumDevice::Impl::let_go() {
 
 void VotequorumDevice::Impl::disconnect() {
   unregistered();
-  if (have_cmap_) cmap_finalize(cmap_);
+  if (have_cmap_) close_cmap(cmap_);
   have_cmap_ = false;
 }
 
