@@ -91,12 +91,15 @@ struct HostDetails : Host {
   std::vector<Problem> problems{};
   std::optional<HostMaintenance> maintenance{};
   std::optional<PacemakerAlert> fenced_says_pacemaker{};  // no proof rests on it
+  std::vector<std::string> unrecorded{};  // guests whose last change only this host has
 };
 BOOST_DESCRIBE_STRUCT(HostDetails, (Host),
-                      (boots, proof, guests, problems, maintenance, fenced_says_pacemaker))
+                      (boots, proof, guests, problems, maintenance, fenced_says_pacemaker,
+                       unrecorded))
 inline void json_keys(mapping::Keys<HostDetails>& keys) {
   json_keys<HostDetails>(keys);
   keys.may_lack(&HostDetails::problems);
+  keys.omit_default(&HostDetails::unrecorded);
 }
 
 struct HealthHere {

@@ -7,6 +7,7 @@ Run as root: /usr/bin/python3 test/lab/test_scenarios_definitions.py
 from __future__ import annotations
 
 import re
+import json
 import time
 import unittest
 
@@ -38,6 +39,11 @@ class DefinitionCase(SlipCase):
         [host] = eventually(f"{guest} runs", lambda: self.cluster.truth()[guest]["running_on"],
                             RECOVERY_S, self.cluster.picture)
         return self.cluster.must(host, "virsh", "dumpxml", guest)
+
+    def shut_guests_down(self) -> None:
+        done = self.cluster.run("n2", "wardomctl", *SHUTDOWN, "--guests-only", "--json")
+        said = json.loads(done.stdout)
+        self.assertEqual((done.returncode, said["killed"], said["errors"]), (1, ["g1"], []))
 
     def stop_wardomd(self) -> None:
         self.cluster.lab("service", "n1", "wardomd", "stop")
@@ -98,7 +104,7 @@ class RestoredOnARunningHost(DefinitionCase):
 @slow
 class EditedWithoutWardomd(DefinitionCase):
     def test_the_guest_waits_for_its_host_to_boot(self) -> None:
-        self.cluster.ctl("n2", *SHUTDOWN, "--guests-only")
+        self.shut_guests_down()
         self.stop_wardomd()
         self.describe("edited-meanwhile")
         self.cluster.ctl("n2", "arm")
@@ -111,7 +117,7 @@ class EditedWithoutWardomd(DefinitionCase):
 class DefinedAnewAfterABoot(DefinitionCase):
     def test_the_first_definition_of_a_lost_guest_counts(self) -> None:
         self.cluster.ctl("n2", "disarm")
-        self.cluster.ctl("n2", *SHUTDOWN, "--guests-only")
+        self.shut_guests_down()
         self.cluster.must("n1", "virsh", "undefine", "g1")
         self.reboot("suspect")  # a disarmed domain gives no verdict
         time.sleep(NOTICED_S)
@@ -154,7 +160,11 @@ class SnapshotOnAHostThatIsLost(DefinitionCase):
         self.await_problem("n3", "guest-record-outdated", "g1", "n1")
         for words in (["--all"], ["--all", "--force"], ["g1"]):
             self.assert_refused("n3", "give that change up", "wardomctl", "guest", "stop", *words)
-        self.assert_refused("n3", "boot n1", "wardomctl", "host", "remove", "n1", "--yes")
+        for command in ("disarm", "arm"):  # only an acting decider lists the problem
+            self.cluster.ctl("n3", command)
+            if command == "disarm":
+                self.await_no_problem("n3", "guest-record-outdated")
+            self.assert_refused("n3", "boot n1", "wardomctl", "host", "remove", "n1", "--yes")
         self.assertIn("on n3", self.cluster.ctl("n3", "guest", "stop", "g1", "--force")["warning"])
         self.edit("n3", "s|</uuid>|&<title>checked</title>|")
         self.cluster.ctl("n3", "guest", "start", "g1")

@@ -7,7 +7,6 @@
 #include "libha/admin/hosts/membership.hpp"
 #include "libha/admin/hosts/ring_file.hpp"
 #include "libha/config/install_file.hpp"
-#include "libha/core/model/problem.hpp"
 
 namespace wardom::host_admin {
 namespace {
@@ -132,10 +131,14 @@ class Removal {
         return guest_stays(name, "it is off, so start it elsewhere with `wardomctl guest start " +
                                      shell_word(name) + " --on HOST`, or unprotect it");
     }
-    for (const auto& problem : status.problems)
-      if (problem.id == ("guest-record-outdated"_problem).name &&
-          std::ranges::count(problem.hosts, host_.name) != 0)
-        return stop(kRefused, "guest " + problem.where + " " + problem.what + "; " + problem.do_);
+    BOOST_OUTCOME_TRY(const auto shown, LocalDomain::call<api::ShowHost>({host_.name}));
+    if (!shown.unrecorded.empty())
+      return stop(kRefused,
+                  some_names(shown.unrecorded) + " changed on " + host_.name +
+                      " while that could not be recorded; boot " + host_.name +
+                      " and start its wardomd. If that host is lost, give the change up " +
+                      "with `wardomctl guest stop " + shell_word(shown.unrecorded.front()) +
+                      " --force`, and make it again");
     return runs_ ? LocalDomain::check_room(host_) : success();
   }
 

@@ -313,7 +313,10 @@ Result<api::HostDetails> host_show(const StatusContext& sight, const api::AboutH
     for (const auto& boot : member.boots(view.host)) shown.boots.push_back(to_text(boot));
     if (silent(view.judged.state)) shown.proof = names.in_text(proof_text(sight, view, now.at));
     for (const auto& guest : guests_by_name(sight))
-      if (guest.owner == view.host) shown.guests.push_back(guest.entry.name);
+      if (guest.owner == view.host)
+        shown.guests.push_back(guest.entry.name);
+      else if (guest.last_held_on == view.host && member.stop_gives_up_change(guest.entry.guest))
+        shown.unrecorded.push_back(guest.entry.name);
     shown.problems = problem_list(domain_problems(sight), false, host);
     shown.maintenance = maintenance_object(sight, view.host);
     if (const auto* alert = sight.pacemaker ? sight.pacemaker->last_fencing(view.host) : nullptr)
