@@ -248,6 +248,22 @@ class BuiltAgain(BareCase):
         self.assertEqual(rules_of(cluster), rules)
 
 
+def wipe_volume(cluster) -> None:
+    volume = cluster.record.disks / "volume" / "volume"
+    with volume.open("r+b") as file:
+        file.write(bytes(volume.stat().st_size))
+
+
+def lose_volume(cluster, running) -> None:
+    """In a power cut, after which all hosts boot."""
+    each(lambda host: cluster.lab("cut", host), running)
+    wipe_volume(cluster)
+    for host in HOSTS:
+        cluster.lab("power", host, "on")
+    eventually("the hosts have booted", lambda: cluster.managers_answer() and all(
+        cluster.run("n1", "ssh", host, "virsh list").returncode == 0 for host in HOSTS), 90.0)
+
+
 @slow
 class NewVolume(BareCase):
     up_words = ("--guests", "2")
@@ -264,22 +280,14 @@ class NewVolume(BareCase):
         self.assertIn("volume restore", self.stops(3, *restore, "/var/lib/wardom/other"))
 
         self.sh("n3", "rm /etc/wardom/* /etc/corosync/corosync.conf")
-        each(lambda host: cluster.lab("cut", host), HOSTS)
-        volume = cluster.record.disks / "volume" / "volume"
-        with volume.open("r+b") as file:
-            file.write(bytes(volume.stat().st_size))
-        for host in HOSTS:
-            cluster.lab("power", host, "on")
-        eventually("the hosts have booted", lambda: cluster.managers_answer() and all(
-            cluster.run("n1", "ssh", host, "virsh list").returncode == 0 for host in HOSTS), 90.0)
+        lose_volume(cluster, HOSTS)
         self.assertIn("local file system", self.stops(3, *restore, "/etc/volume"))
         self.sh("n2", "cp /etc/wardom/wardom.toml /tmp; echo '# newer' >>/etc/wardom/wardom.toml")
         self.assertIn("host n2 has another", self.stops(3, *restore, VOLUME))
         self.sh("n2", "cp /tmp/wardom.toml /etc/wardom")
         self.sh("n1", f"wardomctl volume format --hosts 4 --domains 1 --l-late 1s {VOLUME}")
         self.assertIn("L_late of less than", self.stops(3, *restore, VOLUME))
-        with volume.open("r+b") as file:
-            file.write(bytes(volume.stat().st_size))
+        wipe_volume(cluster)
         since_ms = run.now_ms()
         for _ in range(2):
             cluster.must("n1", *restore, VOLUME)
@@ -289,6 +297,35 @@ class NewVolume(BareCase):
         self.assertEqual(rules_of(cluster), {"g1": {"after": ["g2"]}, "g2": {}})
         eventually("both run", lambda: all(one["counting"] for one in cluster.truth().values()))
         self.assertEqual([start["guest"] for start in cluster.starts(since_ms)], ["g2", "g1"])
+
+
+@slow
+class NewVolumeAndADeadHost(BareCase):
+    up_words = ("--guests", "3")
+
+    def test_no_old_copy_starts_and_a_newer_guest_is_named(self) -> None:
+        cluster = self.cluster
+        cluster.must("n1", *SETUP, "--yes")
+        cluster.ctl("n1", "guest", "protect", "g2")
+        cluster.ctl("n2", "config", "backup", "--with-secrets", "/var/lib/backup")
+        cluster.lab("cut", "n2")
+        [newer] = eventually("g2 is recovered", lambda: [
+            host for host in cluster.truth()["g2"]["running_on"] if host != "n2"], 90.0)
+        lose_volume(cluster, ("n1", "n3"))
+        restore = ("wardomctl", "config", "restore", "/var/lib/backup", "--start")
+        done = cluster.run("n2", *restore, "--yes", "--new-volume", VOLUME)
+        self.assertIn("g2 is off, and defined on", done.stderr)
+        cluster.lab("cut", newer)
+        eventually("it is dead", lambda: cluster.state("n2", newer) == "dead", 60.0)
+        done = cluster.run("n2", *restore)
+        self.assertEqual(done.returncode, 3, done.stderr)
+        self.assertIn(f"g2 may have a newer definition on {newer}", done.stderr)
+        self.assertEqual(cluster.truth()["g2"]["running_on"], [])
+
+        cluster.ctl("n2", "guest", "protect", "g2", "--on", "n2")
+        done = cluster.run("n2", *restore)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertRegex(done.stdout + done.stderr, "neither protected nor started: g[13]")
 
 
 if __name__ == "__main__":

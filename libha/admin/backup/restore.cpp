@@ -132,6 +132,7 @@ class Restorer {
     for (const auto& guest : others.reply->guests) defined.insert(to_uuid(guest.uuid));
     std::set<std::string> left_out;
     std::vector<std::string> missing;
+    std::vector<std::string> off_without_record;
     for (const auto& entry : backup_.guests) {
       auto guest = rules::exported_guest(entry);
       const bool is_pacemakers = entry.manager == Manager::pacemaker;
@@ -142,6 +143,8 @@ class Restorer {
       } else if (!is_gone || options_.missing == Missing::define) {
         guest.is_defined = !is_gone || !options_.dry_run;
         if (is_gone) to_define_.push_back(&entry);
+        if (!recorded.contains(guest.uuid) && !running_.contains(guest.name))
+          off_without_record.push_back(input::printable(guest.name));
         listed_.push_back(std::move(guest));
         continue;
       } else {
@@ -158,7 +161,26 @@ class Restorer {
       return end(kRefused,
                  "a host does not answer, and may have the guests that would be defined; start it, "
                  "or give --missing skip");
+    if (!all_answer && !off_without_record.empty())
+      return end(kRefused, some_names(off_without_record) + " may have a newer definition on " +
+                               joined(others.reply->silent) +
+                               "; start that host. If it is lost, check each guest's disks, and " +
+                               "run `wardomctl guest protect GUEST --on HOST` first");
+    note_guests_not_in_backup(*others.reply);
     return account_for(missing);
+  }
+
+  void note_guests_not_in_backup(const api::UnprotectedGuests& unprotected) {
+    std::set<std::string> saved;
+    for (const auto& guest : backup_.guests) saved.insert(guest.uuid);
+    std::vector<std::string> names;
+    for (const auto& guest : unprotected.guests)
+      if (!saved.contains(to_uuid(guest.uuid))) names.push_back(input::printable(guest.name));
+    if (!names.empty())
+      result_.notes.push_back(
+          "not in the backup, so neither protected nor started: " + some_names(names) +
+          "; see `wardomctl guest list --unprotected`, and protect those that "
+          "are newer than the backup");
   }
 
   // In every setting of that kind.
