@@ -244,11 +244,18 @@ class PairWithPacemaker(ResourceCase, MembershipCase):
         self.cluster.lab("cut", "n2")
         self.await_state("n2", "dead", "n1")
         self.boot_new_machine("n3")
-        self.ctl("n1", "host", "replace", "n2", "--as", "n3", "--mgmt", "10.77.0.3", "--storage",
-                 "10.78.0.3", "--bmc", "10.77.0.103", "--yes", "--ssh-timeout", "2")
+        replace = self.start("n1", "host", "replace", "n2", "--as", "n3", "--mgmt", "10.77.0.3",
+                             "--storage", "10.78.0.3", "--bmc", "10.77.0.103", "--yes",
+                             "--ssh-timeout", "2")
+        self.assertTrue(any("bringing n3 in" in line for line in replace.stdout))
+        self.cluster.must("n1", "pkill", "-HUP", "-f", "^[^ ]*wardomctl host replace")
+        said = replace.communicate()[0]
+        self.assertEqual(replace.returncode, 0, said)
         eventually("Pacemaker has both", lambda: "Online: [ n1 n3 ]" in self.cluster.must(
             "n1", "crm_mon", "--one-shot"), 90.0)
-        self.assertNotIn("DISABLED", self.cluster.must("n1", "crm_mon", "--one-shot"))
+        shown = self.cluster.must("n1", "crm_mon", "--one-shot")
+        self.assertNotIn("DISABLED", shown)
+        self.assertIn("2 nodes configured", shown)
         self.assert_untouched(["g1"])
 
 

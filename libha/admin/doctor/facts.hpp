@@ -188,6 +188,7 @@ struct CibFacts {
   Value fencing_enabled;
   Value fencing_timeout;
   Value no_quorum_policy;
+  Value maintenance_mode;
   std::vector<FenceDevice> devices;  // of fence_wardom
   std::size_t other_devices{0};
   std::vector<GuestResource> guests;

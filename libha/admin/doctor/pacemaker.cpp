@@ -100,6 +100,10 @@ CheckResult judge_cib(const CibFacts& cib, seconds proof, bool is_quorum_device)
                  result);
   judge_guests(cib, proof, result);
   if (is_quorum_device) judge_quorum_policy(cib, result);
+  if (pacemaker::is_true(cib.maintenance_mode.value_or("false")))
+    result.warn("", "Pacemaker is in maintenance mode, so it recovers no guest",
+                "if `wardomctl host replace` was interrupted, run it again; otherwise `pcs "
+                "property set maintenance-mode=false` when the work is done");
   if (!pacemaker::is_true(cib.fencing_enabled.value_or("true")))
     result.warn("", "fencing is disabled in Pacemaker", "`pcs property set stonith-enabled=true`");
   else if (cib.devices.empty() && cib.other_devices == 0)
@@ -119,6 +123,7 @@ Result<CibFacts> cib_facts(const std::string& cib) {
   facts.fencing_enabled = fencing_property(index, "enabled");
   facts.fencing_timeout = fencing_property(index, "timeout");
   facts.no_quorum_policy = index.property("no-quorum-policy");
+  facts.maintenance_mode = index.property("maintenance-mode");
   ctl::each_below(configuration.child("resources"), [&](const pugi::xml_node& node) {
     if (std::string_view(node.name()) != "primitive") return;
     const auto agent = index.agent_of(node);

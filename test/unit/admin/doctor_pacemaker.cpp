@@ -47,6 +47,12 @@ TEST_CASE("fencing_properties_count_under_both_names") {
              is("warning", "disabled"));
 }
 
+TEST_CASE("maintenance_mode_is_named") {
+  CHECK_THAT(judged(fence_device(), 42, nvpair("maintenance-mode", "true")),
+             is("warning", "recovers no guest"));
+  CHECK_THAT(judged(fence_device(), 42, nvpair("maintenance-mode", "false")), is("ok", ""));
+}
+
 TEST_CASE("guest_timeouts_come_from_templates_and_defaults") {
   const std::string guests =
       "<template id='t' class='ocf' provider='wardom' type='Guest'><operations>"
