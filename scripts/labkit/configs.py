@@ -209,7 +209,7 @@ def write_wardom(lab: Lab, disk: Path, upper: Path) -> None:
     sbin = upper / "usr/sbin"
     sbin.mkdir(parents=True)
     for program in ("wardomd", "wardom-keeper", "wardomctl", "fence_wardom", "wardom-health",
-                    "wardom-predict"):
+                    "wardom-predict", "wardom-split"):
         (sbin / program).symlink_to(HOST_BIN_DIR / program)
     agents = upper / "usr/lib/ocf/resource.d/wardom"
     agents.mkdir(parents=True)

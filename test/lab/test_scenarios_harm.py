@@ -270,8 +270,8 @@ class SigtermWithoutWardomd(HarmCase):
                      "timeout 60 tail --pid $pid -s 0.1 -f /dev/null")
         cluster.must("n1", "sh", "-c", "pid=$(cat /run/libvirt/qemu/g2.pid); kill -STOP $pid; "
                      "sh -c \"kill $pid\"; kill -CONT $pid")
-        # The ACPI register by which a guest powers itself off.
-        cluster.must("n1", "virsh", "qemu-monitor-command", "--hmp", "g3", "o /h 0x604 0x2000")
+        # The ACPI register by which a guest powers itself off. QEMU may end before it answers.
+        cluster.run("n1", "virsh", "qemu-monitor-command", "--hmp", "g3", "o /h 0x604 0x2000")
         eventually("all guests are off",
                    lambda: not cluster.must("n1", "virsh", "list", "--name").split())
         cluster.lab("service", "n1", "wardomd", "start")

@@ -19,10 +19,12 @@ from test_scenarios_resources import ResourceCase
 SHUTDOWN = ("domain", "shutdown", "--yes", "--deadline", "20s")
 PAUSED = "/run/wardom/pacemaker-paused"
 BY_A_PERSON = ("attrd_updater", "--node", "n2", "--name", "maintenance")
-REFUSES_POWER_OFF = """#!/bin/sh
-case "$*" in *poweroff*) echo refused >&2; exit 1 ;; esac
+# In /usr/sbin, ahead of the lab's systemctl. An inhibitor refuses only the plain command.
+POWER_OFF_REFUSED = """#!/bin/sh
+case "$*" in {}) echo refused >&2; exit 1 ;; esac
 exec /usr/bin/systemctl "$@"
 """
+REFUSES_POWER_OFF, INHIBITOR = map(POWER_OFF_REFUSED.format, ("*poweroff*", "poweroff*"))
 REFUSES = '#!/bin/sh\necho Operation inhibited >&2\nexit 1\n'
 # Stands for storage that Pacemaker serves from a host without guests.
 EXPORTS = """<primitive id="exports" class="ocf" provider="pacemaker" type="Dummy">
@@ -381,8 +383,7 @@ class PowerOffRefused(ShutdownCase):
     def test_the_hosts_that_stay_on_are_named(self) -> None:
         for host in ("n1", "n3"):
             self.cluster.install_script(host, "/usr/bin/systemctl", REFUSES)
-        self.cluster.install_script("n2", "/usr/sbin/systemctl", '#!/bin/sh\n[ "$1" != poweroff ] '
-                                    '&& exec /usr/bin/systemctl "$@"\n')  # an inhibitor
+        self.cluster.install_script("n2", "/usr/sbin/systemctl", INHIBITOR)
         said = self.ctl("n1", *SHUTDOWN, code=1)
         self.assertEqual(re.findall(r"(n\d) stays on.*?inhibited", said), ["n3", "n1"], said)
         eventually("n2 is off", lambda: not self.cluster.is_powered("n2"))
