@@ -15,22 +15,42 @@ from test_scenarios_setup import SETUP, WITH_DATA_DISK, BareCase
 
 PLAIN = ("<domain type='qemu'><name>{}</name><memory unit='MiB'>16</memory>"
          "<os><type>hvm</type></os></domain>")
-# Keeps the last message.
-MAIL_SERVER = """
-import os, socket
+CERTIFICATE = ("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=mx"
+               " -keyout /run/mx.key -out /run/mx.pem")
+# Keeps the last message. With a good certificate, it takes none in clear text.
+MAIL_SERVER = r"""
+import contextlib, os, pathlib, socket, ssl
 server = socket.create_server(("127.0.0.1", 25))
 if os.fork():
     os._exit(0)
 os.closerange(0, 3)
+def serve(connection):
+    client = connection.makefile("rwb", 0)
+    certificate = pathlib.Path("/run/mx.pem")
+    offers_tls = certificate.exists()
+    client.write(b"220 lab\r\n")
+    while (line := client.readline()) and not line.startswith(b"QUIT"):
+        reply = b"250 ok"
+        if line.startswith(b"STARTTLS"):
+            client.write(b"220 go on\r\n")
+            tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            if certificate.stat().st_size:
+                tls.load_cert_chain(certificate, "/run/mx.key")
+            client = tls.wrap_socket(connection, server_side=True).makefile("rwb", 0)
+            offers_tls = False
+            continue
+        if offers_tls and line.startswith(b"EHLO"):
+            reply = b"250-lab\r\n250 STARTTLS"
+        elif offers_tls and certificate.stat().st_size:
+            reply = b"530 STARTTLS first"
+        elif line.startswith(b"DATA"):
+            client.write(b"354 go on\r\n")
+            pathlib.Path("/run/mail").write_bytes(b"".join(iter(client.readline, b".\r\n")))
+        client.write(reply + b"\r\n")
+    client.write(b"221 bye\r\n")
 while True:
-    with server.accept()[0] as connection, connection.makefile("rwb", 0) as client:
-        client.write(b"220 lab\\r\\n")
-        for line in client:
-            if line.startswith(b"DATA"):
-                client.write(b"354 go on\\r\\n")
-                with open("/run/mail", "wb") as mail:
-                    mail.writelines(iter(client.readline, b".\\r\\n"))
-            client.write(b"221 bye\\r\\n" if line.startswith(b"QUIT") else b"250 ok\\r\\n")
+    with server.accept()[0] as connection, contextlib.suppress(OSError):
+        serve(connection)
 """
 
 
@@ -76,6 +96,11 @@ class SafeByDefault(BareCase):
         self.assertRegex(mail["Subject"], "^Wardom .*n1: test$")
         self.assertIn("nothing happened", mail.get_body().get_content())
         self.assertRegex(self.cluster.run("n1", "wardomctl", "doctor").stdout, r"ok +reports")
+
+        for change in (CERTIFICATE, "truncate -s 0 /run/mx.pem"):  # then the handshake fails
+            self.sh("n1", f"rm /run/mail && {change}")
+            self.cluster.must("n1", "wardomctl", "report", "test")
+            self.assertIn("To: admins@example.org", self.sh("n1", "cat /run/mail"))
 
 
 if __name__ == "__main__":

@@ -60,6 +60,7 @@ class MailSink final : public Sink {
 
   Delivery deliver(const Report& report, std::chrono::milliseconds reach) override {
     const bool logs_in = !configured_.user.empty();
+    const bool may_use_clear_text = !logs_in && configured_.url.starts_with("smtp://");
     const auto password = logs_in ? load_secret(configured_.password_file) : std::string();
     if (!password) return {Outcome::unreachable, password.error().message};
     init_curl();
@@ -97,8 +98,18 @@ class MailSink final : public Sink {
       curl_easy_setopt(easy, CURLOPT_USE_SSL, static_cast<long>(CURLUSESSL_ALL));
       curl_easy_setopt(easy, CURLOPT_USERNAME, configured_.user.c_str());
       curl_easy_setopt(easy, CURLOPT_PASSWORD, password.value().c_str());
+    } else if (may_use_clear_text) {
+      // As between mail servers (RFC 7435): most have a certificate of their own making, and the
+      // other choice is clear text.
+      curl_easy_setopt(easy, CURLOPT_USE_SSL, static_cast<long>(CURLUSESSL_TRY));
+      curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L);
+      curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
     }
-    const auto done = curl_easy_perform(easy);
+    auto done = curl_easy_perform(easy);
+    if (done == CURLE_SSL_CONNECT_ERROR && may_use_clear_text) {
+      curl_easy_setopt(easy, CURLOPT_USE_SSL, static_cast<long>(CURLUSESSL_NONE));
+      done = curl_easy_perform(easy);
+    }
     if (done == CURLE_OK) return {Outcome::delivered, ""};
     curl_off_t sent = 0;
     curl_easy_getinfo(easy, CURLINFO_SIZE_UPLOAD_T, &sent);
