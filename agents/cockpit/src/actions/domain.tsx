@@ -20,11 +20,12 @@ function DisarmDialog({ name }: { name: string }) {
 }
 
 function ArmDialog({ name }: { name: string }) {
-  const hosts = useDomain().data?.hosts;
+  const { hosts, disarmed } = useDomain().data ?? {};
   const troubled = hosts?.filter(({ state }) => !["alive", "maintenance", "left"].includes(state)) ?? [];
   return (
     <Confirm title={`Arm ${name}?`} confirm="Arm" ready={hosts !== undefined} action={{ do: "arm" }} done={`${name} is armed`}>
       <p>Wardom acts again on what it sees: it may power off hosts that have failed, and restarts their guests elsewhere.</p>
+      {disarmed?.shutdown && <p role="alert">This ends the shutdown of the domain: hosts that are still on stay on, and the guests start. Do not arm while the hosts run on a UPS's battery.</p>}
       {troubled.length > 0 && <p role="alert">That may apply at once to {troubled.map((host) => `${host.name} (${host.state})`).join(", ")}.</p>}
     </Confirm>
   );

@@ -20,7 +20,7 @@ function Conditions({ domain: { disarmed, hold, split_groups: groups, recovery }
   return (
     <div className="wd-stack wd-live" aria-live="polite">
       {disarmed && (
-        <Alert isInline variant="warning" component="p" title="Disarmed: failures are reported, and nothing is done about them">
+        <Alert isInline variant="warning" component="p" title={disarmed.shutdown ? "Shut down: guests stay off until most hosts have booted again" : "Disarmed: failures are reported, and nothing is done about them"}>
           By {disarmed.by} at {formatTime(disarmed.since_ms)}; {disarmed.left_ms === null ? "until someone arms it" : `for about ${formatDuration(disarmed.left_ms)} more`}.
         </Alert>
       )}
