@@ -10,6 +10,7 @@
 #include "libha/features/hosts/key_requests.hpp"
 #include "libha/features/hosts/power_down.hpp"
 #include "libha/features/hosts/quorum_requests.hpp"
+#include "libha/features/hosts/reboot_watch.hpp"
 #include "libha/features/hosts/update_watch.hpp"
 #include "libha/features/hosts/volume_client.hpp"
 
@@ -34,8 +35,12 @@ class HostsFeature final : public Feature {
   void every_second() override {
     power_down_->every_second();
     update_->every_second();
+    reboots_.every_second();
   }
-  void add_to(StatusContext& status) override { update_->add_problems(status.problems); }
+  void add_to(StatusContext& status) override {
+    update_->add_problems(status.problems);
+    reboots_.add_problems(status.problems);
+  }
 
  private:
   // For a change that is begun outside a turn of the loop.
@@ -57,6 +62,7 @@ class HostsFeature final : public Feature {
                            return woken().devices().begin(std::move(ask), read_clocks().at);
                          }};
   VolumeClient volume_{context_.io};
+  RebootWatch reboots_{context_.sight, context_.teller()};
   // From open() on.
   std::optional<PowerDown> power_down_;
   std::optional<UpdateWatch> update_;

@@ -158,7 +158,8 @@ class Overnight(UpdateCase):
         self.assertIn("host n2: after 20s, it cannot start a guest",
                       self.ctl("n1", *words, code=1))
         self.assertEqual(self.runs(), [0, 1, 0])
-        self.await_problem("n3", "update-stopped", "n2", "cannot start a guest")
+        problem = self.await_problem("n3", "update-stopped", "n2", "cannot start a guest")
+        self.assertIn("`wardomctl host maintenance off --return n2`", problem["do"])
         eventually("it is reported", lambda: "update-stopped" in self.reports())
         foreseen = self.cluster.ctl("n3", "whatif", "--fail", "n1")["guests"]
         self.assertEqual({guest["to"] for guest in foreseen}, {"n3"})
@@ -203,12 +204,15 @@ class Overnight(UpdateCase):
     def test_a_host_that_never_comes_back_is_reported_by_another(self) -> None:
         self.ctl("n1", "host", "update", "n1", "--reboot", "--timeout", "30s", "--run",
                  "systemctl disable wardomd wardom-keeper")
-        self.await_problem("n2", "update-stopped", "n1 has not come back", limit_s=90.0)
+        problem = self.await_problem("n2", "update-stopped", "n1 has not come back", limit_s=90.0)
+        self.assertIn("`wardomctl host replace n1`", problem["do"])
         eventually("it is reported", lambda: "update-stopped" in self.reports())
         self.cluster.must("n1", "systemctl", "enable", "--now", "wardomd", "wardom-keeper")
         self.await_state("n1", "maintenance", "n2")
         self.cluster.run("n2", "wardomctl", "host", "maintenance", "off", "--return", "n1")
         self.await_no_problem("n2", "update-stopped")
+        eventually("the resumed update has ended", lambda: self.cluster.run(
+            "n1", "pgrep", "-f", "wardomctl host update").returncode, 90.0)
 
 
 @slow
@@ -255,6 +259,53 @@ class GivenUpWithAGuestOff(UpdateCase):
         self.assertIn("`wardomctl guest start g2`", self.ctl("n1", *words))
         self.assertFalse(self.where().get("g2"))
         self.ctl("n1", "guest", "start", "g2")
+
+
+@slow
+class PausedGuest(UpdateCase):
+    def reset(self) -> None:
+        """No test follows."""
+
+    def test_it_does_not_stop_the_update_of_its_host(self) -> None:
+        self.cluster.must("n2", "virsh", "suspend", "g2")
+        self.ctl("n1", "host", "update", "n2", *COUNT, "--timeout", "40s")
+        self.await_state("n2", "alive", "n1")
+
+
+@slow
+class NotBackFromAReboot(UpdateCase):
+    @classmethod
+    def edit_config(cls, text: str) -> str:
+        return (super().edit_config(text)
+                + '[hosts]\non_reboot = "migrate"\nreboot_timeout = "20s"\n')
+
+    def test_it_is_a_problem_until_it_is_back(self) -> None:
+        self.cluster.must("n2", "sh", "-c",
+                          "systemctl disable wardomd wardom-keeper; systemctl reboot")
+        self.await_state("n2", "left", "n1")
+        self.assertEqual(self.cluster.find_problems("n1", "host-not-back"), [])
+        self.await_problem("n1", "host-not-back", where="n2", limit_s=60.0)
+        eventually("it is reported", lambda: "update-stopped" in self.reports())
+        self.cluster.must("n2", "systemctl", "enable", "--now", "wardomd", "wardom-keeper")
+        self.await_no_problem("n1", "host-not-back")
+
+
+@slow
+class PowerCutInAnUpdate(UpdateCase):
+    def reset(self) -> None:
+        """No test follows."""
+
+    def test_the_guest_that_it_has_stopped_is_named_soon_after_the_boot(self) -> None:
+        self.ctl("n1", "guest", "set", "g2", "--avoid", "n1,n3")
+        update = self.start("n1", "host", "update", "n2", "--reboot", "--stop-in-place",
+                            "--timeout", "1m")
+        self.assertTrue(any("waiting for `wardomctl doctor`" in line for line in update.stdout))
+        for host in self.cluster.host_names:
+            self.cluster.lab("cut", host)
+        update.communicate()
+        self.cluster.heal()
+        for host in self.cluster.host_names:
+            self.await_problem(host, "update-stopped", "n1 went down", "g2", limit_s=90.0)
 
 
 @slow

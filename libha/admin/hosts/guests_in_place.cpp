@@ -5,6 +5,14 @@
 #include <utility>
 
 namespace wardom::host_admin {
+namespace {
+
+const api::Guest* find_guest(const api::Status& status, const std::string& name) {
+  const auto found = std::ranges::find(status.guests, name, &api::Guest::name);
+  return found == status.guests.end() ? nullptr : &*found;
+}
+
+}  // namespace
 
 Outcome<void> empty_but_for_guests_in_place(HostUpdate& progress, bool restart, Duration timeout) {
   const auto change = restart ? api::MaintenanceChange::restart : api::MaintenanceChange::on;
@@ -22,20 +30,21 @@ Outcome<void> empty_but_for_guests_in_place(HostUpdate& progress, bool restart, 
   return success();
 }
 
-Outcome<void> forget_rescued_guests(HostUpdate& progress) {
-  if (progress.stopped.empty()) return success();
-  BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
+bool is_still_off(const api::Status& status, const std::string& guest) {
+  const auto* found = find_guest(status, guest);
+  return !status.volume_read || (found != nullptr && found->wanted != Wanted::running);
+}
+
+void forget_rescued_guests(const api::Status& status, HostUpdate& progress) {
   std::erase_if(progress.stopped, [&](const std::string& name) {
-    const auto guest = std::ranges::find(status.guests, name, &api::Guest::name);
-    return guest == status.guests.end() ||
-           (guest->wanted == Wanted::running && guest->owner != progress.name);
+    const auto* guest = find_guest(status, name);
+    return guest == nullptr || (guest->wanted == Wanted::running && guest->owner != progress.name);
   });
-  return success();
 }
 
 Outcome<std::vector<std::string>> choose_guests_to_stop(HostUpdate& progress) {
-  BOOST_OUTCOME_TRY(forget_rescued_guests(progress));
   BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
+  forget_rescued_guests(status, progress);
   std::vector<std::string> uuids;
   for (const auto& guest : status.guests) {
     const bool was_stopped = std::ranges::count(progress.stopped, guest.name) != 0;

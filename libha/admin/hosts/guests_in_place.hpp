@@ -13,8 +13,10 @@ namespace wardom::host_admin {
 // Puts the host into maintenance, and notes the guests that stay. Error: one of them could run
 // elsewhere.
 Outcome<void> empty_but_for_guests_in_place(HostUpdate& progress, bool restart, Duration timeout);
+// Also if the status cannot say.
+bool is_still_off(const api::Status& status, const std::string& guest);
 // A person may have started one elsewhere, or deleted it, while the update had stopped.
-Outcome<void> forget_rescued_guests(HostUpdate& progress);
+void forget_rescued_guests(const api::Status& status, HostUpdate& progress);
 // Adds those that run to `stopped`, and returns the UUIDs of all in there.
 Outcome<std::vector<std::string>> choose_guests_to_stop(HostUpdate& progress);
 // Those in `stopped`, on their own host.

@@ -6,6 +6,7 @@
 #include <thread>
 #include <utility>
 
+#include "libha/api/reboot_order.hpp"
 #include "libha/base/proc/child.hpp"
 #include "libha/base/proc/process.hpp"
 #include "libha/base/proc/replace_file.hpp"
@@ -14,8 +15,6 @@ namespace wardom::host_admin {
 namespace {
 
 constexpr const char* kRebootMark = "/var/lib/wardom/reboot.maintenance";
-// In place of a user's name, to which wardomd adds the host. No user has this one.
-constexpr const char* kRebootOrderedBy = "its reboot";
 
 // On a power-off the guests stay: the other hosts may be going down too.
 bool is_rebooting() {
@@ -27,7 +26,7 @@ bool is_rebooting() {
 
 Outcome<void> change_own_maintenance(api::MaintenanceChange change) {
   const auto changed = control::call<api::ChangeMaintenance>(
-      control::kDefaultSocket, {"", change}, ctl::kProtectPatience, kRebootOrderedBy);
+      control::kDefaultSocket, {"", change}, ctl::kProtectPatience, api::kRebootAsker);
   if (changed.reply) return success();
   return stop(kFailed, changed.error);
 }
@@ -68,7 +67,7 @@ Outcome<void> return_after_reboot() {
     // A person may have ordered a maintenance meanwhile, which the host adopts just after it joins.
     if (!std::exchange(has_joined, is_member) || !is_member) continue;
     const auto& order = self->maintenance;
-    if (!order || !order->on || !order->by.starts_with(kRebootOrderedBy) ||
+    if (!order || !order->on || !api::is_ordered_by_reboot(order->by) ||
         change_own_maintenance(api::MaintenanceChange::return_))
       break;
   }

@@ -263,7 +263,9 @@ class Update {
   }
 
   Outcome<void> start_stopped_guests(HostUpdate& progress) {
-    BOOST_OUTCOME_TRY(forget_rescued_guests(progress));
+    if (progress.stopped.empty()) return success();
+    BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
+    forget_rescued_guests(status, progress);
     if (progress.stopped.empty()) return success();
     tell_of(progress, "starting " + some_names(progress.stopped));
     BOOST_OUTCOME_TRY(start_guests_in_place(domain_, progress, timeout()));
@@ -416,7 +418,8 @@ class Update {
   }
 
   // Error: it does not take a guest back that has left it live. With --restart, a guest may be one
-  // that can never migrate. One that only waits for a migration window is no failure either.
+  // that can never migrate. One that is paused or waits for a migration window is no failure
+  // either.
   Outcome<void> await_guests(const HostConfig& host, const HostUpdate& progress) {
     if (progress.was_in_maintenance) return success();
     tell_of(progress, "migrating its guests back");
@@ -430,7 +433,7 @@ class Update {
       for (const auto& problem : status.problems) {
         if (problem.id != ("guest-cannot-return"_problem).name) continue;
         const auto guest = view_once<api::ShowGuest>({problem.where});
-        if (!guest || guest->home != host.name) continue;
+        if (!guest || guest->home != host.name || guest->state == api::GuestState::paused) continue;
         const auto since = fails_since.try_emplace(problem.where, now).first->second;
         is_refused = !record_.restart && now - since >= std::min(kReturnFailsFor, limit / 2);
         if (is_refused || record_.restart) return stop(kFailed, problem.where + " " + problem.what);

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <boost/outcome/try.hpp>
-#include <functional>
 #include <utility>
 #include <vector>
 
 #include "libha/admin/hosts/ceph_node.hpp"
+#include "libha/admin/hosts/guests_in_place.hpp"
 #include "libha/admin/hosts/leave_checks.hpp"
 
 namespace wardom::host_admin {
@@ -24,21 +24,14 @@ Outcome<std::vector<const HostConfig*>> chosen_hosts(const LocalDomain& domain,
   return hosts;
 }
 
-// Also if wardomd cannot say.
-bool is_still_off(const std::string& name) {
-  const auto status = view_once<api::GetStatus>();
-  if (!status || !status->volume_read) return true;
-  const auto guest = std::ranges::find(status->guests, name, &api::Guest::name);
-  return guest != status->guests.end() && guest->wanted != Wanted::running;
-}
-
 // A new record replaces the old one.
-Outcome<void> check_no_guest_is_forgotten(const std::vector<const HostConfig*>& hosts) {
+Outcome<void> check_no_guest_is_forgotten(const api::Status& status,
+                                          const std::vector<const HostConfig*>& hosts) {
   const auto last = load_update().value_or(UpdateRecord{});
   for (const auto& earlier : last.hosts) {
     if (std::ranges::count(hosts, earlier.name, &HostConfig::name) != 0) continue;
     for (const auto& name : earlier.stopped)
-      if (is_still_off(name))
+      if (is_still_off(status, name))
         return stop(kRefused, "the last update has stopped " + name + " for the reboot of " +
                                   earlier.name + "; name that host too, or start the guest");
   }
@@ -55,8 +48,8 @@ bool was_given_up(const HostUpdate& host) {
 }
 
 // Of an update that was given up. After a day, a guest may be off for another reason.
-void review_stopped_guests(HostUpdate& host) {
-  std::erase_if(host.stopped, std::not_fn(is_still_off));
+void review_stopped_guests(const api::Status& status, HostUpdate& host) {
+  std::erase_if(host.stopped, [&](const auto& guest) { return !is_still_off(status, guest); });
   if (is_update_recent() || host.stopped.empty()) return;
   tell("stopped by an earlier update, and left off; to start: `wardomctl guest start " +
        joined(std::exchange(host.stopped, {}), " ") + "`");
@@ -64,7 +57,7 @@ void review_stopped_guests(HostUpdate& host) {
 
 // The same command soon after goes on where it has stopped. Otherwise a host that is half done is
 // begun again, and still ends as it was before the first.
-UpdateRecord take_up_record(const UpdateOptions& options,
+UpdateRecord take_up_record(const api::Status& status, const UpdateOptions& options,
                             const std::vector<const HostConfig*>& hosts) {
   auto earlier = load_update().value_or(UpdateRecord{});
   if (earlier.is_complete()) earlier = {};
@@ -83,7 +76,7 @@ UpdateRecord take_up_record(const UpdateOptions& options,
         !same || one.stage == UpdateStage::running || one.stage == UpdateStage::checking;
     const bool is_given_up =
         one.stage != UpdateStage::waiting && may_be_given_up && was_given_up(one);
-    if (is_given_up) review_stopped_guests(one);
+    if (is_given_up) review_stopped_guests(status, one);
     if (is_given_up && one.stopped.empty()) {
       // Soon after, the host is still compared with what it could do before the first command.
       if (!is_update_recent())
@@ -103,13 +96,13 @@ UpdateRecord take_up_record(const UpdateOptions& options,
 
 Outcome<void> plan_update(LocalDomain& domain, const UpdateOptions& options, UpdateRecord& record) {
   BOOST_OUTCOME_TRY(auto hosts, chosen_hosts(domain, options));
-  BOOST_OUTCOME_TRY(check_no_guest_is_forgotten(hosts));
-  record = take_up_record(options, hosts);
+  BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
+  BOOST_OUTCOME_TRY(check_no_guest_is_forgotten(status, hosts));
+  record = take_up_record(status, options, hosts);
   std::erase_if(hosts, [&](const HostConfig* host) {
     return std::ranges::find(record.hosts, host->name, &HostUpdate::name)->stage !=
            UpdateStage::waiting;
   });
-  BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
   for (const auto* host : hosts)
     if (const auto state = status.state_of(host->name); !api::is_alive_or_in_maintenance(state))
       return stop(kRefused, "host " + host->name + " is " + api::word_of(state) +

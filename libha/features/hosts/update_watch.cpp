@@ -1,12 +1,14 @@
 #include "libha/features/hosts/update_watch.hpp"
 
 #include <algorithm>
+#include <boost/asio/post.hpp>
 #include <boost/json.hpp>
 #include <string>
 #include <system_error>
 #include <tuple>
 #include <utility>
 
+#include "libha/base/proc/identity.hpp"
 #include "libha/base/proc/process.hpp"
 #include "libha/base/proc/replace_file.hpp"
 #include "libha/base/text/join.hpp"
@@ -16,11 +18,24 @@
 namespace wardom::daemon {
 namespace {
 
+const std::string& this_boot() {
+  static const auto id = [] {
+    const auto identity = proc::read_identity();
+    return identity ? to_hex(identity.value().boot_id) : "";
+  }();
+  return id;
+}
+
 std::string why_update_stopped(const api::UpdateNews& news) {
   if (!news.error.empty()) return news.error;
   return (news.reboots ? news.origin + " has not come back from its reboot within "
                        : "the command on " + news.origin + " has been silent for ") +
          wardom::to_text(Duration{news.within_ms});
+}
+
+core::HostState judged_state(const Sight& sight, HostId host) {
+  const auto hosts = sight.loop.member().hosts(sight.loop.now().at);
+  return std::ranges::find(hosts, host, &core::HostView::host)->judged.state;
 }
 
 std::vector<std::string> guests_still_off(const core::Member& member, const api::UpdateNews& news) {
@@ -43,24 +58,26 @@ UpdateWatch::UpdateWatch(SightSource sight, Relay& relay, std::filesystem::path 
 }
 
 void UpdateWatch::take(const Call<api::TellUpdateNews>& call) {
+  take_news(call.request, api::envelope_of(call.line).from_host.empty());
+  call.reply({});
+}
+
+void UpdateWatch::take_news(api::UpdateNews news, bool is_own) {
   constexpr std::size_t kMaxErrorBytes = 600;
   const auto sight = sight_();
-  auto news = call.request;
   news.error = first_bytes(news.error, kMaxErrorBytes);
-  const bool is_own = api::envelope_of(call.line).from_host.empty();
   if (is_own) {
     news.origin = sight.self.name;
     relay_.announce(api::request_of<api::TellUpdateNews>(news));
   }
   const auto* host = member_called(sight, news.host);
-  if (host == nullptr) {
-    keep(std::nullopt);
-    return call.reply({});
-  }
+  if (host == nullptr) return keep(std::nullopt);
   const bool stopped = !news.error.empty();
-  keep(KeptUpdateNews{news, {sight.loop.now().wall.ms + news.within_ms.count()}, stopped});
+  keep(KeptUpdateNews{news,
+                      {sight.loop.now().wall.ms + news.within_ms.count()},
+                      stopped,
+                      is_own && !stopped && !news.reboots ? this_boot() : ""});
   if (is_own && stopped) report(host->id);
-  call.reply({});
 }
 
 void UpdateWatch::every_second() {
@@ -70,9 +87,9 @@ void UpdateWatch::every_second() {
   const auto now = sight.loop.now();
   const auto* host = member_called(sight, kept_->news.host);
   if (host == nullptr) return keep(std::nullopt);
-  if (now.wall.ms < kept_->due.ms || !has_read_all(member)) return;
-  const auto hosts = member.hosts(now.at);
-  const auto state = std::ranges::find(hosts, host->id, &core::HostView::host)->judged.state;
+  const bool has_ended = !kept_->boot.empty() && kept_->boot != this_boot();
+  if ((now.wall.ms < kept_->due.ms && !has_ended) || !has_read_all(member)) return;
+  const auto state = judged_state(sight, host->id);
   const auto maintenance = member.maintenance(host->id);
   // This host may also have missed the last news.
   if (state == core::HostState::alive && !(maintenance && maintenance->on) &&
@@ -80,28 +97,40 @@ void UpdateWatch::every_second() {
     return keep(std::nullopt);
   const auto lock = member.lock(now.at);
   if (kept_->stopped || lock.decider == kNoHost) return;
+  if (has_ended)
+    return take_news({.host = host->name,
+                      .error = sight.self.name + " went down while the command ran there",
+                      .stopped = kept_->news.stopped},
+                     true);
   keep(KeptUpdateNews{kept_->news, kept_->due, true});
   if (lock.decider == sight.self.id) report(host->id);
 }
 
 void UpdateWatch::add_problems(std::vector<core::Problem>& problems) const {
   if (!kept_ || !kept_->stopped) return;
-  if (const auto* host = member_called(sight_(), kept_->news.host))
-    problems.push_back(
-        {"update-stopped"_problem,
-         core::about(host->id),
-         {{"why", why_update_stopped(kept_->news)},
-          {"origin", kept_->news.origin},
-          {"off", joined(guests_still_off(sight_().loop.member(), kept_->news), " ")}}});
+  const auto* host = member_called(sight_(), kept_->news.host);
+  if (host == nullptr) return;
+  using enum core::HostState;
+  const auto state = judged_state(sight_(), host->id);
+  const bool is_absent = state == dead || state == left || state == suspect || state == unknown;
+  problems.push_back(
+      {is_absent ? "update-stopped/absent"_problem : "update-stopped"_problem,
+       core::about(host->id),
+       {{"why", why_update_stopped(kept_->news)},
+        {"origin", kept_->news.origin},
+        {"off", joined(guests_still_off(sight_().loop.member(), kept_->news), " ")}}});
 }
 
 // A file that cannot be written costs only the report, and only if wardomd restarts.
 void UpdateWatch::keep(std::optional<KeptUpdateNews> kept) {
   kept_ = std::move(kept);
-  if (std::error_code absent; !kept_)
-    std::filesystem::remove(file_, absent);
-  else
-    std::ignore = proc::replace_file(file_, boost::json::serialize(mapping::write(*kept_)));
+  boost::asio::post(writer_, [file = file_, kept = kept_] {
+    if (std::error_code absent; !kept)
+      std::filesystem::remove(file, absent);
+    else
+      std::ignore =
+          proc::replace_file(file, boost::json::serialize(mapping::write(*kept)), proc::Flush::all);
+  });
 }
 
 void UpdateWatch::report(HostId host) const {

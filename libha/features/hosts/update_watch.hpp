@@ -2,9 +2,11 @@
 // fallen silent. On the loop's thread.
 #pragma once
 
+#include <boost/asio/thread_pool.hpp>
 #include <filesystem>
 #include <functional>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "libha/api/host_commands.hpp"
@@ -17,8 +19,9 @@ struct KeptUpdateNews {
   api::UpdateNews news{};
   WallTime due{};  // the wall clock, since this host may reboot meanwhile
   bool stopped{false};
+  std::string boot{};  // of this host, if the command runs here and ends with it
 };
-BOOST_DESCRIBE_STRUCT(KeptUpdateNews, (), (news, due, stopped))
+BOOST_DESCRIBE_STRUCT(KeptUpdateNews, (), (news, due, stopped, boot))
 
 class UpdateWatch {
  public:
@@ -30,6 +33,7 @@ class UpdateWatch {
   void add_problems(std::vector<core::Problem>& problems) const;
 
  private:
+  void take_news(api::UpdateNews news, bool is_own);
   void keep(std::optional<KeptUpdateNews> kept);
   void report(HostId host) const;
 
@@ -38,6 +42,7 @@ class UpdateWatch {
   std::filesystem::path file_;
   std::function<void(const core::Note&)> tell_;
   std::optional<KeptUpdateNews> kept_;
+  boost::asio::thread_pool writer_{1};  // a flush may take long while packages are installed
 };
 
 }  // namespace wardom::daemon
