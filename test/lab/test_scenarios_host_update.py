@@ -303,7 +303,9 @@ class PowerCutInAnUpdate(UpdateCase):
         for host in self.cluster.host_names:
             self.cluster.lab("cut", host)
         update.communicate()
-        self.cluster.heal()
+        for host in self.cluster.host_names:
+            self.cluster.lab("power", host, "on")
+        eventually("all have booted", self.cluster.managers_answer, 90.0)
         for host in self.cluster.host_names:
             self.await_problem(host, "update-stopped", "n1 went down", "g2", limit_s=90.0)
 
