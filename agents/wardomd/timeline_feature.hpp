@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "agents/wardomd/feature.hpp"
+#include "libha/base/proc/identity.hpp"
 #include "libha/features/timeline/history/archive.hpp"
 #include "libha/features/timeline/history/former_hosts.hpp"
 #include "libha/features/timeline/history/last_run.hpp"
@@ -34,7 +35,7 @@ class TimelineFeature final : public Feature {
   Archive archive_{context_.options.archive};
   history::FormerHosts former_hosts_{context_.history_dir() / "host-names.json",
                                      configured_hosts()};
-  history::LastRunFile last_run_{context_.history_dir() / "last-alive", history::this_boot()};
+  history::LastRunFile last_run_{context_.history_dir() / "last-alive", proc::this_boot()};
   std::optional<history::Recorder> recorder_;
   std::string logged_trouble_;
 };

@@ -26,4 +26,12 @@ Result<Identity> read_identity() {
   return identity;
 }
 
+const std::string& this_boot() {
+  static const auto id = [] {
+    const auto identity = read_identity();
+    return identity ? to_uuid(identity.value().boot_id) : "";
+  }();
+  return id;
+}
+
 }  // namespace wardom::proc

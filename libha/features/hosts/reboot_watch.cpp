@@ -1,5 +1,6 @@
 #include "libha/features/hosts/reboot_watch.hpp"
 
+#include <algorithm>
 #include <string>
 
 #include "libha/api/reboot_order.hpp"
@@ -20,10 +21,14 @@ void RebootWatch::every_second() {
   const auto now = sight.loop.now().at;
   const auto longest = longest_reboot(sight.config);
   auto before = std::exchange(absent_, {});
+  const auto reboots = [&](HostId host) {
+    const auto order = member.maintenance(host);
+    return order && order->on && api::is_ordered_by_reboot(order->by);
+  };
+  if (std::ranges::none_of(sight.config.members(sight.self.domain), reboots, &HostConfig::id))
+    return;
   for (const auto& view : member.hosts(now)) {
-    if (view.judged.state != core::HostState::left) continue;
-    const auto order = member.maintenance(view.host);
-    if (!order || !order->on || !api::is_ordered_by_reboot(order->by)) continue;
+    if (view.judged.state != core::HostState::left || !reboots(view.host)) continue;
     auto& absence = absent_[view.host] = before.try_emplace(view.host, Absence{now}).first->second;
     absence.is_overdue = now - absence.since >= longest;
     if (absence.is_overdue && member.lock(now).decider == sight.self.id &&

@@ -22,8 +22,6 @@ std::string first_word(const std::filesystem::path& file) {
 
 }  // namespace
 
-std::string this_boot() { return first_word("/proc/sys/kernel/random/boot_id"); }
-
 bool watchdog_caused_boot(const std::filesystem::path& device, const std::filesystem::path& sysfs) {
   const auto name = device.filename() == "watchdog" ? "watchdog0" : device.filename();
   unsigned status = 0;

@@ -22,8 +22,6 @@ struct LastRun {
   bool watchdog_reset{false};  // the watchdog's driver says that it caused this boot
 };
 
-// The kernel's id of this boot; empty: unknown.
-std::string this_boot();
 // Whether sysfs reports WDIOF_CARDRESET for a device such as /dev/watchdog0. Many drivers never do.
 bool watchdog_caused_boot(const std::filesystem::path& device,
                           const std::filesystem::path& sysfs = "/sys/class/watchdog");
