@@ -28,7 +28,7 @@ class HostsFeature final : public Feature {
   void open(CommandHandlers& handlers) override {
     power_down_.emplace(context_.io, context_.to_core, *context_.hypervisor,
                         PowerDown::Outputs{context_.teller(), host_stops_});
-    update_.emplace(context_.sight, *context_.relay, context_.state_dir() / "update-news",
+    update_.emplace(context_.sight, *context_.relay, context_.state_dir() / api::kUpdateNewsFile,
                     context_.teller());
     handlers.add(hosts_, keys_, quorum_, volume_, *power_down_, *update_);
   }

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import os
+import time
 import unittest
 
 from admin_support import AdminCase
@@ -18,6 +19,7 @@ COUNT = ("--run", "echo 'a $b; \"c\"' >>/var/lib/updated")
 UNPROTECTED = ("<domain type='qemu'><name>u1</name><memory unit='MiB'>16</memory>"
                "<os><type>hvm</type></os></domain>")
 BOOT_ID = "/proc/sys/kernel/random/boot_id"
+NOTICED_S = 3.0  # wardomd looks at a stopped update each second
 
 
 class UpdateCase(AdminCase):
@@ -181,6 +183,12 @@ class Overnight(UpdateCase):
         self.assertEqual(self.runs(), [0, 1, 0])
         self.await_state("n2", "maintenance", "n1")
 
+    def test_it_waits_for_a_libvirt_that_the_command_has_restarted(self) -> None:
+        self.ctl("n1", "host", "update", "n2", "--reboot", "--run",
+                 "systemctl stop libvirtd; (sleep 15; systemctl start libvirtd) >/dev/null 2>&1 &"
+                 " sleep 4")
+        self.assert_all_untouched()
+
     def test_conditions_and_hooks(self) -> None:
         boots = self.boots()
         self.cluster.must("n2", "touch", "/run/due")
@@ -260,6 +268,16 @@ class GivenUpWithAGuestOff(UpdateCase):
         self.assertFalse(self.where().get("g2"))
         self.ctl("n1", "guest", "start", "g2")
 
+    def test_it_stays_off_once_a_person_has_stopped_it(self) -> None:
+        self.ctl("n1", "guest", "set", "g2", "--avoid", "n1,n3")
+        self.give_up()
+        self.ctl("n1", "guest", "start", "g2")
+        time.sleep(NOTICED_S)
+        self.ctl("n1", "guest", "stop", "g2", "--force")
+        self.ctl("n1", "host", "update", "n2", "--stop-in-place", *COUNT)
+        self.assertFalse(self.where().get("g2"))
+        self.ctl("n1", "guest", "start", "g2")
+
 
 @slow
 class PausedGuest(UpdateCase):
@@ -270,6 +288,22 @@ class PausedGuest(UpdateCase):
         self.cluster.must("n2", "virsh", "suspend", "g2")
         self.ctl("n1", "host", "update", "n2", *COUNT, "--timeout", "40s")
         self.await_state("n2", "alive", "n1")
+
+
+@slow
+class MaintenanceBegunAgain(UpdateCase):
+    def reset(self) -> None:
+        """No test follows."""
+
+    def test_it_is_the_persons_although_a_guest_has_not_come_home(self) -> None:
+        self.cluster.must("n2", "virsh", "suspend", "g2")
+        self.ctl("n1", "host", "update", "n2", "--run", "false", code=1)
+        self.cluster.run("n1", "timeout", "5", "wardomctl", "host", "maintenance", "off",
+                         "--return", "n2")
+        self.assertFalse(self.cluster.ctl("n1", "host", "show", "n2")["maintenance"]["on"])
+        self.ctl("n1", "host", "maintenance", "on", "n2")
+        self.assertIn("it was in maintenance before",
+                      self.ctl("n1", "host", "update", "n2", *COUNT, "--timeout", "40s"))
 
 
 @slow

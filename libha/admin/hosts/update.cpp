@@ -22,6 +22,7 @@ namespace wardom::host_admin {
 namespace {
 
 constexpr Duration kCalmWithin = std::chrono::minutes{10};
+constexpr Duration kOrderReadWithin = std::chrono::seconds{20};
 constexpr Duration kHealthyWithin = std::chrono::minutes{5};
 // A guest that cannot return is tried again every 30 s, and a host that has just booted may lack
 // something for a moment.
@@ -118,7 +119,7 @@ class Update {
     BOOST_OUTCOME_TRY(start_stopped_guests(progress));
     if (auto back = await_guests(*host, progress); !back) {
       // No recovery may count on it.
-      progress.maintenance_since_ms = 0;
+      progress.maintenance_by.clear();
       if (LocalDomain::call<api::ChangeMaintenance>({host->name, api::MaintenanceChange::on}))
         progress.stage = UpdateStage::checking;
       return back;
@@ -195,14 +196,34 @@ class Update {
     return success();
   }
 
+  // Repeats the order in the update's own name, so that a person's later order differs from it.
+  // Returns who has ordered the maintenance; empty: not known.
+  [[nodiscard]] Outcome<std::string> mark_maintenance(const HostConfig& host,
+                                                      const HostUpdate& progress) const {
+    const auto change =
+        record_.restart ? api::MaintenanceChange::restart : api::MaintenanceChange::on;
+    const auto asker = ctl::who() + "'s host update";
+    if (progress.was_in_maintenance ||
+        !control::call<api::ChangeMaintenance>(control::kDefaultSocket, {host.name, change},
+                                               ctl::kProtectPatience, asker)
+             .reply)
+      return std::string();
+    std::string by;
+    static_cast<void>(await(kOrderReadWithin, [&]() -> Outcome<std::string> {
+      BOOST_OUTCOME_TRY(const auto shown, LocalDomain::call<api::ShowHost>({host.name}));
+      if (shown.maintenance && shown.maintenance->by.starts_with(asker)) by = shown.maintenance->by;
+      return std::string(by.empty() ? "this host has not read it yet" : "");
+    }));
+    return by;
+  }
+
   Outcome<void> empty(const HostConfig& host, HostUpdate& progress) {
     tell_of(progress, "migrating its guests away");
-    progress.maintenance_since_ms = 0;
+    progress.maintenance_by.clear();
     BOOST_OUTCOME_TRY(record_.stop_in_place
                           ? empty_but_for_guests_in_place(progress, record_.restart, timeout())
                           : domain_.empty(host, record_.restart, timeout()));
-    BOOST_OUTCOME_TRY(const auto shown, LocalDomain::call<api::ShowHost>({host.name}));
-    if (shown.maintenance) progress.maintenance_since_ms = shown.maintenance->since_ms.ms;
+    BOOST_OUTCOME_TRY(progress.maintenance_by, mark_maintenance(host, progress));
     BOOST_OUTCOME_TRY(const bool pacemaker, domain_.runs_pacemaker(host));
     if (pacemaker) {
       BOOST_OUTCOME_TRY(domain_.stand_by(host, timeout()));

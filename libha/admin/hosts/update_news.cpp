@@ -4,8 +4,11 @@
 #include <chrono>
 #include <condition_variable>
 #include <mutex>
+#include <utility>
 
 #include "libha/admin/hosts/local_domain.hpp"
+#include "libha/admin/remote/request.hpp"
+#include "libha/base/proc/process.hpp"
 
 namespace wardom::host_admin {
 namespace {
@@ -48,6 +51,13 @@ void UpdateNewsSender::tell_error(const std::string& error) {
 void UpdateNewsSender::tell_completion() {
   repeats_ = {};
   send_news({});
+}
+
+std::optional<api::KeptUpdateNews> kept_news_of(const std::string& host) {
+  const auto text = proc::read_file(std::string("/var/lib/wardom/") + api::kUpdateNewsFile);
+  auto kept = mapping::if_read(
+      mapping::read<api::KeptUpdateNews>(remote::parse_message(text.value_or(""))));
+  return kept && kept->news.host == host ? std::move(kept) : std::nullopt;
 }
 
 }  // namespace wardom::host_admin

@@ -2,11 +2,12 @@
 // falls silent (libha/features/hosts/update_watch.hpp).
 #pragma once
 
+#include <optional>
 #include <string>
 #include <thread>
 
 #include "libha/admin/hosts/update_record.hpp"
-#include "libha/api/host_commands.hpp"
+#include "libha/api/kept_update_news.hpp"
 
 namespace wardom::host_admin {
 
@@ -23,5 +24,9 @@ class UpdateNewsSender {
   api::UpdateNews news_;
   std::jthread repeats_;
 };
+
+// Of this host's wardomd. nullopt: the last news was of another host, or that one has been in
+// service with all its guests since.
+std::optional<api::KeptUpdateNews> kept_news_of(const std::string& host);
 
 }  // namespace wardom::host_admin

@@ -8,6 +8,7 @@
 #include "libha/admin/hosts/ceph_node.hpp"
 #include "libha/admin/hosts/guests_in_place.hpp"
 #include "libha/admin/hosts/leave_checks.hpp"
+#include "libha/admin/hosts/update_news.hpp"
 
 namespace wardom::host_admin {
 namespace {
@@ -43,16 +44,22 @@ bool was_given_up(const HostUpdate& host) {
   const auto shown = view_once<api::ShowHost>({host.name});
   if (!shown) return false;
   const auto& order = shown->maintenance;
-  return !order || !order->on ||
-         (host.maintenance_since_ms != 0 && order->since_ms.ms != host.maintenance_since_ms);
+  return !order || !order->on || (!host.maintenance_by.empty() && order->by != host.maintenance_by);
 }
 
-// Of an update that was given up. After a day, a guest may be off for another reason.
+// Once the maintenance has ended, a guest that has run since is off for another reason, and after
+// a day any may be.
 void review_stopped_guests(const api::Status& status, HostUpdate& host) {
   std::erase_if(host.stopped, [&](const auto& guest) { return !is_still_off(status, guest); });
-  if (is_update_recent() || host.stopped.empty()) return;
-  tell("stopped by an earlier update, and left off; to start: `wardomctl guest start " +
-       joined(std::exchange(host.stopped, {}), " ") + "`");
+  const auto kept = is_update_recent() ? kept_news_of(host.name) : std::nullopt;
+  std::vector<std::string> left_off;
+  for (auto& guest : std::exchange(host.stopped, {})) {
+    const bool is_due = kept && std::ranges::count(kept->news.stopped, guest) != 0;
+    (is_due ? host.stopped : left_off).push_back(std::move(guest));
+  }
+  if (!left_off.empty())
+    tell("stopped by an earlier update, and left off; to start: `wardomctl guest start " +
+         joined(left_off, " ") + "`");
 }
 
 // The same command soon after goes on where it has stopped. Otherwise a host that is half done is
@@ -74,10 +81,9 @@ UpdateRecord take_up_record(const api::Status& status, const UpdateOptions& opti
     // In the other stages the host may be in service without anybody's doing, or owe a reboot.
     const bool may_be_given_up =
         !same || one.stage == UpdateStage::running || one.stage == UpdateStage::checking;
-    const bool is_given_up =
-        one.stage != UpdateStage::waiting && may_be_given_up && was_given_up(one);
-    if (is_given_up) review_stopped_guests(status, one);
-    if (is_given_up && one.stopped.empty()) {
+    const bool has_lost_maintenance = one.stage != UpdateStage::waiting && was_given_up(one);
+    if (has_lost_maintenance) review_stopped_guests(status, one);
+    if (has_lost_maintenance && may_be_given_up && one.stopped.empty()) {
       // Soon after, the host is still compared with what it could do before the first command.
       if (!is_update_recent())
         one = {.name = one.name, .ends_standby = one.ends_standby, .noout = one.noout};
@@ -136,7 +142,13 @@ Outcome<void> check_can_leave(LocalDomain& domain, const UpdateJob& job, const H
 
 Outcome<void> check_no_unprotected_guest(const UpdateJob& job, const HostConfig& host) {
   if (!job.may_reboot() || job.stop_unprotected) return success();
-  const auto running = unprotected_guests(host);
+  // The command may just have restarted libvirt.
+  constexpr Duration kAnswersWithin = std::chrono::minutes{1};
+  auto running = unprotected_guests(host);
+  static_cast<void>(await(kAnswersWithin, [&]() -> Outcome<std::string> {
+    if (!running) running = unprotected_guests(host);
+    return running ? "" : running.error().message;
+  }));
   if (!running)
     return stop(running.error().code, running.error().message + ", or add --stop-unprotected");
   if (running.value().empty()) return success();

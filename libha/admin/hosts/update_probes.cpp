@@ -17,18 +17,19 @@ Outcome<std::string> working_trial_type(LocalDomain& domain, const HostConfig& h
   return std::string();
 }
 
-// It is transient, has no disk, and ends with virsh's connection.
+// It is transient, has no disk, and ends with virsh's connection. `destroy` waits for that end, or
+// it could count as an unprotected guest.
 Outcome<std::string> why_trial_fails(LocalDomain& domain, const HostConfig& host,
                                      const std::string& type) {
   const auto xml = "<domain type='" + type +
                    "'><name>wardom-trial</name><memory unit='MiB'>64</memory>"
                    "<os><type>hvm</type></os></domain>";
-  BOOST_OUTCOME_TRY(
-      const auto ran,
-      or_failure(domain.ssh().run(domain.remote(host), {{"virsh", "--connect", "qemu:///system",
-                                                         "create", "--autodestroy", "/dev/stdin"},
-                                                        xml,
-                                                        std::chrono::minutes{2}})));
+  constexpr const char* kScript =
+      "export LIBVIRT_DEFAULT_URI=qemu:///system; virsh create --autodestroy /dev/stdin || exit; "
+      "virsh destroy wardom-trial 2>/dev/null || true";
+  BOOST_OUTCOME_TRY(const auto ran, or_failure(domain.ssh().run(
+                                        domain.remote(host),
+                                        {{"sh", "-c", kScript}, xml, std::chrono::minutes{2}})));
   return ran.code == 0 ? "" : "it cannot start a guest: " + remote::last_words(ran.err);
 }
 

@@ -33,12 +33,12 @@ struct HostUpdate {
   std::vector<std::string> stopped{};       // those of them that were stopped for its reboot
   std::vector<std::string> ceph_daemons{};  // that ran there before
   std::vector<std::string> noout{};         // its OSDs, for which the update has set that flag
-  std::int64_t maintenance_since_ms{0};     // of the one in which it was emptied; 0: not known
+  std::string maintenance_by{};             // of the one in which it was emptied; empty: not known
 };
 BOOST_DESCRIBE_STRUCT(HostUpdate, (),
                       (name, stage, was_in_maintenance, ends_standby, boot_id, known_faults,
                        trial_type, skipped, kernel_before, kernel_after, in_place, stopped,
-                       ceph_daemons, noout, maintenance_since_ms))
+                       ceph_daemons, noout, maintenance_by))
 // An older release may have begun the update that installs this one.
 inline void json_keys(mapping::Keys<HostUpdate>& keys) {
   keys.may_lack().require(&HostUpdate::name, &HostUpdate::stage);

@@ -18,13 +18,7 @@
 namespace wardom::daemon {
 namespace {
 
-const std::string& this_boot() {
-  static const auto id = [] {
-    const auto identity = proc::read_identity();
-    return identity ? to_hex(identity.value().boot_id) : "";
-  }();
-  return id;
-}
+using api::KeptUpdateNews;
 
 std::string why_update_stopped(const api::UpdateNews& news) {
   if (!news.error.empty()) return news.error;
@@ -76,7 +70,7 @@ void UpdateWatch::take_news(api::UpdateNews news, bool is_own) {
   keep(KeptUpdateNews{news,
                       {sight.loop.now().wall.ms + news.within_ms.count()},
                       stopped,
-                      is_own && !stopped && !news.reboots ? this_boot() : ""});
+                      is_own && !stopped && !news.reboots ? proc::this_boot() : ""});
   if (is_own && stopped) report(host->id);
 }
 
@@ -87,12 +81,14 @@ void UpdateWatch::every_second() {
   const auto now = sight.loop.now();
   const auto* host = member_called(sight, kept_->news.host);
   if (host == nullptr) return keep(std::nullopt);
-  const bool has_ended = !kept_->boot.empty() && kept_->boot != this_boot();
-  if ((now.wall.ms < kept_->due.ms && !has_ended) || !has_read_all(member)) return;
-  const auto state = judged_state(sight, host->id);
+  if (!has_read_all(member)) return;
   const auto maintenance = member.maintenance(host->id);
+  const bool is_in_maintenance = maintenance && maintenance->on;
+  if (!is_in_maintenance) forget_started_guests(member);
+  const bool has_ended = !kept_->boot.empty() && kept_->boot != proc::this_boot();
+  if (now.wall.ms < kept_->due.ms && !has_ended) return;
   // This host may also have missed the last news.
-  if (state == core::HostState::alive && !(maintenance && maintenance->on) &&
+  if (judged_state(sight, host->id) == core::HostState::alive && !is_in_maintenance &&
       guests_still_off(member, kept_->news).empty())
     return keep(std::nullopt);
   const auto lock = member.lock(now.at);
@@ -106,13 +102,19 @@ void UpdateWatch::every_second() {
   if (lock.decider == sight.self.id) report(host->id);
 }
 
+// Not in a maintenance, where an update names its guests before it stops them.
+void UpdateWatch::forget_started_guests(const core::Member& member) {
+  auto kept = *kept_;
+  kept.news.stopped = guests_still_off(member, kept.news);
+  if (kept.news.stopped != kept_->news.stopped) keep(std::move(kept));
+}
+
 void UpdateWatch::add_problems(std::vector<core::Problem>& problems) const {
   if (!kept_ || !kept_->stopped) return;
   const auto* host = member_called(sight_(), kept_->news.host);
   if (host == nullptr) return;
-  using enum core::HostState;
   const auto state = judged_state(sight_(), host->id);
-  const bool is_absent = state == dead || state == left || state == suspect || state == unknown;
+  const bool is_absent = api::is_down(state) || state == core::HostState::suspect;
   problems.push_back(
       {is_absent ? "update-stopped/absent"_problem : "update-stopped"_problem,
        core::about(host->id),
@@ -124,7 +126,8 @@ void UpdateWatch::add_problems(std::vector<core::Problem>& problems) const {
 // A file that cannot be written costs only the report, and only if wardomd restarts.
 void UpdateWatch::keep(std::optional<KeptUpdateNews> kept) {
   kept_ = std::move(kept);
-  boost::asio::post(writer_, [file = file_, kept = kept_] {
+  if (!writer_) writer_.emplace(1);
+  boost::asio::post(*writer_, [file = file_, kept = kept_] {
     if (std::error_code absent; !kept)
       std::filesystem::remove(file, absent);
     else

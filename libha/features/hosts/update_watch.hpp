@@ -6,22 +6,13 @@
 #include <filesystem>
 #include <functional>
 #include <optional>
-#include <string>
 #include <vector>
 
-#include "libha/api/host_commands.hpp"
+#include "libha/api/kept_update_news.hpp"
 #include "libha/control/relay/relay.hpp"
 #include "libha/features/request_parts.hpp"
 
 namespace wardom::daemon {
-
-struct KeptUpdateNews {
-  api::UpdateNews news{};
-  WallTime due{};  // the wall clock, since this host may reboot meanwhile
-  bool stopped{false};
-  std::string boot{};  // of this host, if the command runs here and ends with it
-};
-BOOST_DESCRIBE_STRUCT(KeptUpdateNews, (), (news, due, stopped, boot))
 
 class UpdateWatch {
  public:
@@ -34,15 +25,17 @@ class UpdateWatch {
 
  private:
   void take_news(api::UpdateNews news, bool is_own);
-  void keep(std::optional<KeptUpdateNews> kept);
+  void forget_started_guests(const core::Member& member);
+  void keep(std::optional<api::KeptUpdateNews> kept);
   void report(HostId host) const;
 
   SightSource sight_;
   Relay& relay_;
   std::filesystem::path file_;
   std::function<void(const core::Note&)> tell_;
-  std::optional<KeptUpdateNews> kept_;
-  boost::asio::thread_pool writer_{1};  // a flush may take long while packages are installed
+  std::optional<api::KeptUpdateNews> kept_;
+  // From the first news on. A flush may take long while packages are installed.
+  std::optional<boost::asio::thread_pool> writer_;
 };
 
 }  // namespace wardom::daemon
