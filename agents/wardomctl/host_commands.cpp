@@ -252,6 +252,7 @@ void add_replace(CLI::App& host, int& exit_code) {
   add_membership_flags(*command, *words);
   command->callback([words, command, &exit_code] {
     if (words->entry.name.empty()) words->entry.name = words->old;
+    std::signal(SIGHUP, SIG_IGN);  // Pacemaker may be paused until the end
     exit_code = audited(*command, [&] {
       return print_membership(
           *words, "the successor of " + printable(words->old),

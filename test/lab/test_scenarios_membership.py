@@ -249,8 +249,8 @@ class PairWithPacemaker(ResourceCase, MembershipCase):
                              "--ssh-timeout", "2")
         self.assertTrue(any("bringing n3 in" in line for line in replace.stdout))
         self.cluster.must("n1", "pkill", "-HUP", "-f", "^[^ ]*wardomctl host replace")
-        said = replace.communicate()[0]
-        self.assertEqual(replace.returncode, 0, said)
+        self.ended(replace)
+        self.assertNotIn("n2", self.cluster.must("n1", "crm_node", "--list"))
         eventually("Pacemaker has both", lambda: "Online: [ n1 n3 ]" in self.cluster.must(
             "n1", "crm_mon", "--one-shot"), 90.0)
         shown = self.cluster.must("n1", "crm_mon", "--one-shot")

@@ -77,8 +77,7 @@ class Removal {
     }
     BOOST_OUTCOME_TRY(change_ring(domain_, others_, ring_text_));
     if (uses_pacemaker_) {
-      BOOST_OUTCOME_TRY(
-          domain_.run(domain_.self(), {"crm_node", "--force", "--remove", node_name_}));
+      BOOST_OUTCOME_TRY(remove_pacemaker_node());
     }
     // Before the push, after which this command no longer knows the host.
     if (is_reached_) {
@@ -115,6 +114,20 @@ class Removal {
  private:
   [[nodiscard]] std::string step(int number) const {
     return std::to_string(number) + (is_replaced_ ? "/3 " : "/4 ");
+  }
+
+  // Up to Pacemaker 2.1.6, crm_node may disconnect before the controller has read its request. The
+  // controller then creates the node again at the next change of the ring.
+  Outcome<void> remove_pacemaker_node() {
+    constexpr Duration kForgottenWithin = std::chrono::minutes{1};
+    return await(kForgottenWithin, [&]() -> Outcome<std::string> {
+      const auto& self = domain_.self();
+      BOOST_OUTCOME_TRY(domain_.run(self, {"crm_node", "--force", "--remove", node_name_}));
+      BOOST_OUTCOME_TRY(const auto nodes, domain_.run(self, {"crm_node", "--list"}));
+      const auto line = "\n" + std::to_string(host_.id.value) + " ";
+      if (("\n" + nodes).find(line) == std::string::npos) return std::string();
+      return "Pacemaker still has the node " + node_name_ + "; see `crm_node --list`";
+    });
   }
 
   // Only a running guest can migrate, and nobody takes over from a host that has left.

@@ -3,11 +3,9 @@
 #include <algorithm>
 #include <boost/json.hpp>
 #include <boost/outcome/try.hpp>
-#include <csignal>
 #include <cstdint>
 #include <iterator>
 #include <memory>
-#include <tuple>
 #include <utility>
 
 #include "libha/adapters/cluster/pacemaker/values.hpp"
@@ -124,9 +122,6 @@ class Replacement {
     const Succession succession{record_.old_id, false, false, [this] { return pass_rules_on(); }};
     BOOST_OUTCOME_TRY(result_, bring_successor_in(*after_, successor(), succession, false));
     if (record_.pauses_pacemaker) {
-      // In a pair Pacemaker creates the old node again as the successor joins.
-      static_cast<void>(after_->attempt(
-          after_->self(), {"crm_node", "--force", "--remove", std::to_string(record_.old_id)}));
       BOOST_OUTCOME_TRY(
           after_->run(after_->self(), {"crm_attribute", "--name", kPacemakerPause, "--delete"}));
     }
@@ -262,7 +257,6 @@ Outcome<MembershipResult> replace_host(const CommonOptions& options, const std::
   BOOST_OUTCOME_TRY(replacement.prepare(old, std::move(entry)));
   if (options.dry_run) return replacement.result();
   BOOST_OUTCOME_TRY(replacement.confirm());
-  std::ignore = std::signal(SIGHUP, SIG_IGN);  // it may pause Pacemaker until its end
   if (const auto replaced = replacement.run(); !replaced)
     return stop(kFailed,
                 replaced.error().message + "\nRun the command again on this host to go on." +
