@@ -289,8 +289,12 @@ class NewVolume(BareCase):
         self.assertIn("L_late of less than", self.stops(3, *restore, VOLUME))
         wipe_volume(cluster)
         since_ms = run.now_ms()
-        for _ in range(2):
-            cluster.must("n1", *restore, VOLUME)
+        self.sh("n3", "mount --bind -o ro /etc/wardom /etc/wardom")
+        self.assertIn("n3", self.stops(1, *restore, VOLUME))  # n2 has its new file by then
+        self.sh("n3", "umount /etc/wardom")
+        self.sh("n2", "cat >/var/lib/backup", self.sh("n1", "cat /var/lib/backup"))
+        for host in ("n2", "n1"):
+            cluster.must(host, *restore, VOLUME)
         self.assert_set_up()
         self.assertRegex(self.sh("n3", "cat /etc/wardom/wardom.toml"), f'\nuuid = "(?!{old})')
         self.assertEqual(cluster.status("n2")["profile"]["l_late_s"], 2)

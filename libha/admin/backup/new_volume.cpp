@@ -39,10 +39,11 @@ class NewVolume {
   Outcome<void> run(Restored& result) {
     const auto& volume = domain_.config().volume;
     BOOST_OUTCOME_TRY(const auto view, view_on(domain_.self()));
+    BOOST_OUTCOME_TRY(const bool all_have_ours, compare_files());
     // An earlier run has come that far, here or in another domain.
-    const bool is_in_force =
-        volume.path == options_.path && volume.uuid && to_uuid(*volume.uuid) == view.uuid;
-    BOOST_OUTCOME_TRY(check_files_agree());
+    const bool is_in_force = volume.path == options_.path && volume.uuid &&
+                             to_uuid(*volume.uuid) == view.uuid &&
+                             (all_have_ours || view.used_slots != 0);
     if (!is_in_force) {
       BOOST_OUTCOME_TRY(check_hosts());
     }
@@ -79,21 +80,24 @@ class NewVolume {
     return stop(kFailed, "host " + host.name + " has another build; install this host's there");
   }
 
-  // This host's replaces all others, and a host that it lacks would not be asked.
-  Outcome<void> check_files_agree() {
+  // This host's replaces all others, and a host that it lacks would not be asked. false: one
+  // differs, but only in its volume.
+  Outcome<bool> compare_files() {
+    bool are_equal = true;
     BOOST_OUTCOME_TRY(const auto own, or_failure(for_new_volume(domain_.config_text(), "")));
     BOOST_OUTCOME_TRY(domain_.connect(hosts_));
     for (const auto* host : hosts_) {
       BOOST_OUTCOME_TRY(const auto text, or_failure(domain_.ssh().read_file(domain_.remote(*host),
                                                                             kDefaultConfigFile)));
       if (!text) continue;
-      if (const auto its = for_new_volume(input::toml_source(*text).text, "");
-          !its || its.value() != own)
+      const auto its_text = input::toml_source(*text).text;
+      are_equal = are_equal && its_text == domain_.config_text();
+      if (const auto its = for_new_volume(its_text, ""); !its || its.value() != own)
         return stop(kRefused, "host " + host->name + " has another " + kDefaultConfigFile +
                                   ", which may be newer; copy the newest to this host and to " +
                                   "each that has one, and run this again");
     }
-    return success();
+    return are_equal;
   }
 
   [[nodiscard]] Duration l_late() const {
