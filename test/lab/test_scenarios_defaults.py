@@ -86,6 +86,15 @@ class SafeByDefault(BareCase):
         eventually("it is protected", lambda: "second" in self.protected(), 60.0)
         self.assertEqual(self.protected(), ["second"])
 
+        old = self.cluster.ctl("n1", "guest", "show", "second")["uuid"]
+        self.cluster.ctl("n1", "guest", "stop", "second", "--force")
+        self.sh("n2", "virsh undefine second")
+        self.create(PLAIN.format("second"), "second")
+        eventually("its namesake is named", lambda: self.cluster.find_notes(
+            "n1", "new-guest-unprotected", "second", "has its name"), 60.0)
+        self.cluster.ctl("n1", "guest", "unprotect", old)
+        eventually("it is protected", lambda: self.protected() == ["second"], 90.0)
+
     def test_mail_arrives(self) -> None:
         self.assertIn("no mail server", self.cluster.run("n1", "wardomctl", "doctor").stdout)
         self.cluster.must("n1", "python3", "-c", MAIL_SERVER)

@@ -83,6 +83,12 @@ void NewGuests::note_candidates(const core::Member& member, Instant now) {
 
 // The check comes first, since every refused protection would go on the audit trail.
 void NewGuests::try_to_protect(GuestId guest) {
+  if (sight_().loop.member().guest_called(candidates_.at(guest).name)) {
+    next_try_ = {};
+    return on_refused(guest,
+                      "another protected guest has its name; if that one is gone for good, "
+                      "unprotect it by its UUID");
+  }
   api::ProtectRequest request;
   request.guest = to_uuid(guest);
   const auto on_protected = [this, guest](const boost::json::value& line) {
