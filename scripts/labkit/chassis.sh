@@ -7,7 +7,7 @@
 #   chassis.sh LAB_DIR LAB HOST watchdog       as `set reset 1`, likewise
 #
 # The BMC runs this synchronously and reads it to its end, and it is polled: therefore sh, and
-# `get power` only reads one file. A power cut answers only after the host is really dead.
+# `get power` starts no process. A power cut answers only after the host is really dead.
 
 lab_dir=$1 lab=$2 host=$3 verb=$4 what=$5 value=$6
 dir=$lab_dir/hosts/$host
@@ -61,20 +61,30 @@ power_on() {
         < /dev/null >> "$dir/log/boot.log" 2>&1
 }
 
+# The BMC reads on throughout, as that of a real host does.
+reset() {
+    [ "$power" = 1 ] && : > "$dir/resets"
+    power_cut && power=0 && power_on
+    rm -f "$dir/resets"
+}
+
 case "$verb $what" in
-"get power") if [ "$mode" = lie ]; then echo power:0; else echo "power:$power"; fi ;;
+"get power")
+    [ -e "$dir/resets" ] && power=1
+    if [ "$mode" = lie ]; then echo power:0; else echo "power:$power"; fi
+    ;;
 "get boot") echo boot:default ;;
 "set power" | "set reset" | "set shutdown")
     [ "$mode" = lie ] && exit 0
     case "$what $value" in
     "power 0" | "shutdown "*) power_cut ;;
     "power 1") power_on ;;
-    "reset "*) power_cut && power=0 && power_on ;;
+    "reset "*) reset ;;
     esac
     ;;
 "set boot" | "set identify") ;;
 "cut "*) power_cut ;;
 # Without power there is no watchdog either: one that fires while the power is being cut does nothing.
-"watchdog "*) if_off=1; if power_cut; then power=0; power_on; fi ;;
+"watchdog "*) if_off=1; reset ;;
 *) exit 1 ;;
 esac
