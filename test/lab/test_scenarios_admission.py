@@ -10,11 +10,10 @@ import json
 import unittest
 from collections import Counter
 
-from scenario_support import ScenarioCase, each, eventually, slow
+from scenario_support import ScenarioCase, each, eventually, lab_hosts, slow
 
 CONFIG = "/etc/wardom/wardom.toml"
 WARNING = "wardomctl: warning: "
-POST_S = 15
 
 
 class Admission(ScenarioCase):
@@ -80,7 +79,7 @@ class Admission(ScenarioCase):
 
 
 class Spread(ScenarioCase):
-    up_words = ("--hosts", "3", "--guests", "6", "--post-s", str(POST_S))
+    up_words = ("--hosts", "3", "--guests", "6")
 
     def reset(self) -> None:
         """The class has one test."""
@@ -99,11 +98,13 @@ class Spread(ScenarioCase):
         self.cluster.must("n1", "wardomctl", "host", "maintenance", "off", "n2")
 
         each(lambda host: self.cluster.lab("cut", host), self.cluster.host_names)
-        self.cluster.lab("power", "n1", "on")
-        eventually("n1 decides", lambda: (self.cluster.status("n1") or {}).get("decider"), 120)
-        each(lambda host: self.cluster.lab("power", host, "on"), ["n2", "n3"])
-        self.await_counts(n1=2)
+        record = self.cluster.record
+        late = record.host("n2")
+        (record.host_dir(late) / "power").write_text("1\n")  # and it stays in its firmware
+        each(lambda host: self.cluster.lab("power", host, "on"), ["n1", "n3"])
+        self.await_counts(n1=2, n3=2)
         self.await_problem("n1", "guest-waits", "placement.cold_start_wait")
+        lab_hosts.boot(record, late)
         self.await_counts(n1=2, n2=2, n3=2)
 
         self.cluster.lab("cut", "n2")
