@@ -7,6 +7,7 @@ import re
 
 from console_support import ConsoleCase
 from scenario_support import eventually, slow
+from test_scenarios_shutdown import SHUTDOWN
 
 CLOSED_DAY = (datetime.date.today() + datetime.timedelta(days=3)).strftime("%a")
 LOCAL_DISK = "/var/lib/own.img"
@@ -161,3 +162,18 @@ class Dialogs(ConsoleCase):
         cluster.lab("ail", "n2", "fan", "clear")
         self.open("/host?name=n2", "Host n2")
         browser.wait_text(re.compile(r"Health\s+(evacuating|quarantined|watch|healthy)\s+Findings"))
+
+
+@slow
+class ArmAfterAShutdown(ConsoleCase):
+    up_words = ("--hosts", "3", "--guests", "1")
+
+    def test_the_page_and_the_dialog_say_that_it_ends_the_shutdown(self) -> None:
+        browser = self.browser
+        self.log_in("admin1", "/domain")
+        self.cluster.run("n1", "wardomctl", *SHUTDOWN, "--guests-only")
+        browser.wait_text("Shut down: guests stay off")
+        browser.click("button", "Arm")
+        browser.wait_text("This ends the shutdown of the domain")
+        browser.click("button", "Arm", browser.find("dialog", re.compile(r"Arm .*\?")))
+        eventually("g1 runs again", lambda: self.cluster.truth()["g1"]["running_on"], 60.0)

@@ -6,8 +6,8 @@ Run as root: /usr/bin/python3 test/lab/test_scenarios_definitions.py
 
 from __future__ import annotations
 
-import re
 import json
+import re
 import time
 import unittest
 
@@ -160,11 +160,12 @@ class SnapshotOnAHostThatIsLost(DefinitionCase):
         self.await_problem("n3", "guest-record-outdated", "g1", "n1")
         for words in (["--all"], ["--all", "--force"], ["g1"]):
             self.assert_refused("n3", "give that change up", "wardomctl", "guest", "stop", *words)
-        for command in ("disarm", "arm"):  # only an acting decider lists the problem
-            self.cluster.ctl("n3", command)
-            if command == "disarm":
-                self.await_no_problem("n3", "guest-record-outdated")
-            self.assert_refused("n3", "boot n1", "wardomctl", "host", "remove", "n1", "--yes")
+        remove = ("wardomctl", "host", "remove", "n1", "--yes")
+        self.assert_refused("n3", "boot n1", *remove)
+        self.cluster.ctl("n3", "disarm")  # only an acting decider lists the problem
+        self.await_no_problem("n3", "guest-record-outdated")
+        self.assert_refused("n3", "boot n1", *remove)
+        self.cluster.ctl("n3", "arm")
         self.assertIn("on n3", self.cluster.ctl("n3", "guest", "stop", "g1", "--force")["warning"])
         self.edit("n3", "s|</uuid>|&<title>checked</title>|")
         self.cluster.ctl("n3", "guest", "start", "g1")
