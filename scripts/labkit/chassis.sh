@@ -68,6 +68,12 @@ reset() {
     rm -f "$dir/resets"
 }
 
+# A reset that was killed with its BMC leaves its mark.
+power_off() {
+    power_cut
+    [ ! -e "$dir/resets" ] || rm -f "$dir/resets"
+}
+
 case "$verb $what" in
 "get power")
     [ -e "$dir/resets" ] && power=1
@@ -77,13 +83,13 @@ case "$verb $what" in
 "set power" | "set reset" | "set shutdown")
     [ "$mode" = lie ] && exit 0
     case "$what $value" in
-    "power 0" | "shutdown "*) power_cut ;;
+    "power 0" | "shutdown "*) power_off ;;
     "power 1") power_on ;;
     "reset "*) reset ;;
     esac
     ;;
 "set boot" | "set identify") ;;
-"cut "*) power_cut ;;
+"cut "*) power_off ;;
 # Without power there is no watchdog either: one that fires while the power is being cut does nothing.
 "watchdog "*) if_off=1; reset ;;
 *) exit 1 ;;
