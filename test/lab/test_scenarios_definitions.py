@@ -166,6 +166,7 @@ class SnapshotOnAHostThatIsLost(DefinitionCase):
         self.await_no_problem("n3", "guest-record-outdated")
         self.assert_refused("n3", "boot n1", *remove)
         self.cluster.ctl("n3", "arm")
+        self.assert_refused("n3", "boot n1", *remove)
         self.assertIn("on n3", self.cluster.ctl("n3", "guest", "stop", "g1", "--force")["warning"])
         self.edit("n3", "s|</uuid>|&<title>checked</title>|")
         self.cluster.ctl("n3", "guest", "start", "g1")
