@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import json
 import os
-import time
 import unittest
 
 from admin_support import AdminCase
@@ -19,7 +18,6 @@ COUNT = ("--run", "echo 'a $b; \"c\"' >>/var/lib/updated")
 UNPROTECTED = ("<domain type='qemu'><name>u1</name><memory unit='MiB'>16</memory>"
                "<os><type>hvm</type></os></domain>")
 BOOT_ID = "/proc/sys/kernel/random/boot_id"
-NOTICED_S = 3.0  # wardomd looks at a stopped update each second
 
 
 class UpdateCase(AdminCase):
@@ -272,7 +270,8 @@ class GivenUpWithAGuestOff(UpdateCase):
         self.ctl("n1", "guest", "set", "g2", "--avoid", "n1,n3")
         self.give_up()
         self.ctl("n1", "guest", "start", "g2")
-        time.sleep(NOTICED_S)
+        eventually("n1 has noticed that", lambda: self.cluster.run(
+            "n1", "grep", "-q", '"g2"', "/var/lib/wardom/update-news").returncode)
         self.ctl("n1", "guest", "stop", "g2", "--force")
         self.ctl("n1", "host", "update", "n2", "--stop-in-place", *COUNT)
         self.assertFalse(self.where().get("g2"))
