@@ -15,6 +15,7 @@
 
 #include "agents/wardomctl/audit_record.hpp"
 #include "agents/wardomctl/command.hpp"
+#include "libha/base/proc/identity.hpp"
 #include "libha/config/config.hpp"
 #include "libha/adapters/volume/disk/block_io.hpp"
 #include "libha/adapters/volume/watchdog/linux_watchdog.hpp"
@@ -44,13 +45,6 @@ struct MeasuredWatchdog {
   std::string driver{};
 };
 BOOST_DESCRIBE_STRUCT(MeasuredWatchdog, (), (fingerprint, w_ms, timeout_ms, driver))
-
-std::string boot_id() {
-  std::ifstream file("/proc/sys/kernel/random/boot_id");
-  std::string id;
-  file >> id;
-  return id;
-}
 
 // What an earlier run has left: the watchdog's facts, and the marks, each the time since the feed.
 struct Trial {
@@ -88,7 +82,7 @@ Duration worst_of(const Trial& marks) {
 int conclude(const MeasureOptions& options, const std::string& path) {
   auto marks = read_marks(path);
   if (!marks) return fail(kFailed, marks.error().message);
-  if (marks.value().boot == boot_id())
+  if (marks.value().boot == proc::this_boot())
     return fail(kFailed, "the watchdog was armed in this boot and has not reset the host; it does "
                          "not work. Remove " + path + " to try again");
   auto measured = marks.value().measured;
@@ -131,7 +125,7 @@ int measure(const Config& config, const std::string& path) {
   auto& dog = *opened.value();
   const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
   std::ostringstream head;
-  head << kFirstLine << '\n' << boot_id() << ' ' << dog.facts().fingerprint << ' '
+  head << kFirstLine << '\n' << proc::this_boot() << ' ' << dog.facts().fingerprint << ' '
        << whole_ms(dog.facts().timeout) << ' ' << dog.facts().driver << '\n';
   const auto put = [fd](const std::string& text) {
     return ::write(fd, text.data(), text.size()) == static_cast<ssize_t>(text.size()) &&

@@ -3,12 +3,12 @@
 #include <sys/random.h>
 
 #include <chrono>
-#include <fstream>
 #include <utility>
 
 #include "libha/adapters/volume/disk/survey.hpp"
 #include "libha/admin/volume/describe.hpp"
 #include "libha/admin/volume/polling.hpp"
+#include "libha/base/proc/identity.hpp"
 #include "libha/base/text/table.hpp"
 #include "libha/config/config.hpp"
 #include "libha/core/base/check.hpp"
@@ -35,12 +35,7 @@ std::uint64_t new_change_number() {
 // As much of this host's name as a superblock takes.
 std::string own_signature() { return own_name().substr(0, wire::kMaxHostNameBytes); }
 
-Bits128 own_boot_id() {
-  std::ifstream file("/proc/sys/kernel/random/boot_id");
-  std::string text;
-  std::getline(file, text);
-  return parse_bits(text).value_or(Bits128{});
-}
+Bits128 own_boot_id() { return parse_bits(proc::this_boot()).value_or(Bits128{}); }
 
 }  // namespace
 
