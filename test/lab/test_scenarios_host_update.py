@@ -182,9 +182,11 @@ class Overnight(UpdateCase):
         self.await_state("n2", "maintenance", "n1")
 
     def test_it_waits_for_a_libvirt_that_the_command_has_restarted(self) -> None:
-        self.ctl("n1", "host", "update", "n2", "--reboot", "--run",
-                 "systemctl stop libvirtd; (sleep 15; systemctl start libvirtd) >/dev/null 2>&1 &"
-                 " sleep 4")
+        update = self.start("n1", "host", "update", "n2", "--reboot", "--run",
+                            "systemctl stop libvirtd; sleep 4")  # until wardomd has noticed
+        self.assertTrue(any("waiting for libvirt" in line for line in update.stdout))
+        self.cluster.must("n2", "systemctl", "start", "libvirtd")
+        self.ended(update)
         self.assert_all_untouched()
 
     def test_conditions_and_hooks(self) -> None:

@@ -14,8 +14,8 @@ const api::Guest* find_guest(const api::Status& status, const std::string& name)
 
 }  // namespace
 
-Outcome<void> empty_but_for_guests_in_place(HostUpdate& progress, bool restart, Duration timeout) {
-  const auto change = restart ? api::MaintenanceChange::restart : api::MaintenanceChange::on;
+Outcome<void> empty_but_for_guests_in_place(HostUpdate& progress, api::MaintenanceChange change,
+                                            Duration timeout) {
   BOOST_OUTCOME_TRY(LocalDomain::call<api::ChangeMaintenance>({progress.name, change}));
   BOOST_OUTCOME_TRY(const auto left, await_guests_leaving(progress.name, timeout));
   BOOST_OUTCOME_TRY(const auto foreseen, LocalDomain::call<api::AskWhatIf>({{progress.name}}));

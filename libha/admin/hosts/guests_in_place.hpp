@@ -12,7 +12,8 @@ namespace wardom::host_admin {
 
 // Puts the host into maintenance, and notes the guests that stay. Error: one of them could run
 // elsewhere.
-Outcome<void> empty_but_for_guests_in_place(HostUpdate& progress, bool restart, Duration timeout);
+Outcome<void> empty_but_for_guests_in_place(HostUpdate& progress, api::MaintenanceChange change,
+                                            Duration timeout);
 // Also if the status cannot say.
 bool is_still_off(const api::Status& status, const std::string& guest);
 // A person may have started one elsewhere, or deleted it, while the update had stopped.

@@ -63,6 +63,10 @@ class Update {
     return std::chrono::seconds{record_.timeout_s};
   }
 
+  [[nodiscard]] api::MaintenanceChange maintenance_order() const {
+    return record_.restart ? api::MaintenanceChange::restart : api::MaintenanceChange::on;
+  }
+
   void tell_of(const HostUpdate& host, const std::string& what) const {
     tell("[" + std::to_string(&host - record_.hosts.data() + 1) + "/" +
          std::to_string(record_.hosts.size()) + "] " + host.name + ": " + what);
@@ -200,11 +204,10 @@ class Update {
   // Returns who has ordered the maintenance; empty: not known.
   [[nodiscard]] Outcome<std::string> mark_maintenance(const HostConfig& host,
                                                       const HostUpdate& progress) const {
-    const auto change =
-        record_.restart ? api::MaintenanceChange::restart : api::MaintenanceChange::on;
     const auto asker = ctl::who() + "'s host update";
     if (progress.was_in_maintenance ||
-        !control::call<api::ChangeMaintenance>(control::kDefaultSocket, {host.name, change},
+        !control::call<api::ChangeMaintenance>(control::kDefaultSocket,
+                                               {host.name, maintenance_order()},
                                                ctl::kProtectPatience, asker)
              .reply)
       return std::string();
@@ -221,7 +224,7 @@ class Update {
     tell_of(progress, "migrating its guests away");
     progress.maintenance_by.clear();
     BOOST_OUTCOME_TRY(record_.stop_in_place
-                          ? empty_but_for_guests_in_place(progress, record_.restart, timeout())
+                          ? empty_but_for_guests_in_place(progress, maintenance_order(), timeout())
                           : domain_.empty(host, record_.restart, timeout()));
     BOOST_OUTCOME_TRY(progress.maintenance_by, mark_maintenance(host, progress));
     BOOST_OUTCOME_TRY(const bool pacemaker, domain_.runs_pacemaker(host));

@@ -144,9 +144,12 @@ Outcome<void> check_no_unprotected_guest(const UpdateJob& job, const HostConfig&
   if (!job.may_reboot() || job.stop_unprotected) return success();
   // The command may just have restarted libvirt.
   constexpr Duration kAnswersWithin = std::chrono::minutes{1};
-  auto running = unprotected_guests(host);
+  Outcome<std::vector<std::string>> running = std::vector<std::string>{};
+  bool has_told = false;
   static_cast<void>(await(kAnswersWithin, [&]() -> Outcome<std::string> {
-    if (!running) running = unprotected_guests(host);
+    running = unprotected_guests(host);
+    if (!running && !std::exchange(has_told, true))
+      tell(host.name + ": waiting for libvirt to list its guests");
     return running ? "" : running.error().message;
   }));
   if (!running)

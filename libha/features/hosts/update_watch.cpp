@@ -89,7 +89,7 @@ void UpdateWatch::every_second() {
   if (now.wall.ms < kept_->due.ms && !has_ended) return;
   // This host may also have missed the last news.
   if (judged_state(sight, host->id) == core::HostState::alive && !is_in_maintenance &&
-      guests_still_off(member, kept_->news).empty())
+      kept_->news.stopped.empty())
     return keep(std::nullopt);
   const auto lock = member.lock(now.at);
   if (kept_->stopped || lock.decider == kNoHost) return;
