@@ -71,7 +71,7 @@ reset() {
 # A reset that was killed with its BMC leaves its mark.
 power_off() {
     power_cut
-    [ ! -e "$dir/resets" ] || rm -f "$dir/resets"
+    rm -f "$dir/resets"
 }
 
 case "$verb $what" in

@@ -120,7 +120,11 @@ struct LeasedHost {
     keeper->wait_for("this host is idle");
   }
   void await_refusal(const std::string& text) {
-    while (daemon->lost().reason.find(text) == std::string::npos) continue;
+    const auto until = std::chrono::steady_clock::now() + kLimit;
+    std::string reason;
+    while (reason.find(text) == std::string::npos && std::chrono::steady_clock::now() < until)
+      reason = daemon->lost().reason;
+    REQUIRE_THAT(reason, Catch::Contains(text));
   }
 };
 

@@ -159,6 +159,8 @@ class WithoutWatchdog(SilenceCase):
         it finds the verdict and ends its own. (They stay frozen until then. Nothing else could keep
         them from writing, so the manual tells the operator to go and look.)"""
         self.cluster.make_decider("n3")  # so nobody decides when the command is given
+        eventually("all hosts alive in all eyes", self.cluster.all_alive,
+                   explain=self.cluster.picture)
         guests = self.guests_of("n3")
         boot = self.cluster.host_view("n1", "n3")["incarnation"]
         self.cluster.lab("bmc", "n3", "down")
