@@ -260,6 +260,24 @@ class PairWithPacemaker(ResourceCase, MembershipCase):
 
 
 @slow
+class RemovalWithPacemaker(ResourceCase, MembershipCase):
+    up_words = ("--ssh", "--guests", "1", "--profile", "default", "--pacemaker")
+
+    def tearDown(self) -> None:
+        self.assert_no_two_writers()
+
+    def test_the_node_goes_although_the_file_lacks_its_name(self) -> None:
+        self.manage("g1")
+        self.cluster.lab("cut", "n3")
+        self.await_state("n3", "dead", "n1")
+        for host in ("n1", "n2"):
+            self.cluster.must(host, "sed", "-i", "s/name: n3$/name: n3.example/", RING)
+        self.ctl("n1", "host", "remove", "n3", "--yes", "--ssh-timeout", "2")
+        self.assertNotIn("n3", self.cluster.must("n1", "crm_node", "--list"))
+        self.assert_untouched(["g1"])
+
+
+@slow
 class GuestThatFitsNowhere(MembershipCase):
     def reset(self) -> None:
         """No test follows."""

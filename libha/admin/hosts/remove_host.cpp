@@ -124,8 +124,13 @@ class Removal {
       const auto& self = domain_.self();
       BOOST_OUTCOME_TRY(domain_.run(self, {"crm_node", "--force", "--remove", node_name_}));
       BOOST_OUTCOME_TRY(const auto nodes, domain_.run(self, {"crm_node", "--list"}));
-      const auto line = "\n" + std::to_string(host_.id.value) + " ";
-      if (("\n" + nodes).find(line) == std::string::npos) return std::string();
+      const auto start = "\n" + std::to_string(host_.id.value) + " ";  // of "2 n2 lost"
+      const auto at = ("\n" + nodes).find(start);
+      if (at == std::string::npos) return std::string();
+      // An interrupted run may have taken the node's name out of corosync.conf.
+      const auto rest = nodes.substr(at + start.size() - 1);
+      if (auto name = rest.substr(0, rest.find_first_of(" \n")); !name.empty())
+        node_name_ = std::move(name);
       return "Pacemaker still has the node " + node_name_ + "; see `crm_node --list`";
     });
   }
