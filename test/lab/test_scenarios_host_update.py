@@ -261,6 +261,8 @@ class GivenUpWithAGuestOff(UpdateCase):
         self.ctl("n1", "guest", "set", "g2", "--avoid", "n1,n3")
         words = ("host", "update", "n2", "--stop-in-place", *COUNT)
         self.give_up()
+        self.assertIn("ran on n1 has stopped g2",
+                      self.ctl("n3", "host", "update", "n1", *COUNT, code=3))
         self.assertIn("starting g2", self.ctl("n1", *words))
         self.give_up()
         self.cluster.must("n1", "touch", "--date", "2 days ago", "/var/lib/wardom/update.json")

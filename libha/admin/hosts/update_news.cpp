@@ -53,11 +53,11 @@ void UpdateNewsSender::tell_completion() {
   send_news({});
 }
 
-std::optional<api::KeptUpdateNews> kept_news_of(const std::string& host) {
+api::UpdateNews kept_news() {
   const auto text = proc::read_file(std::string("/var/lib/wardom/") + api::kUpdateNewsFile);
   auto kept = mapping::if_read(
       mapping::read<api::KeptUpdateNews>(remote::parse_message(text.value_or(""))));
-  return kept && kept->news.host == host ? std::move(kept) : std::nullopt;
+  return kept ? std::move(kept->news) : api::UpdateNews{};
 }
 
 }  // namespace wardom::host_admin

@@ -2,7 +2,6 @@
 // falls silent (libha/features/hosts/update_watch.hpp).
 #pragma once
 
-#include <optional>
 #include <string>
 #include <thread>
 
@@ -25,8 +24,8 @@ class UpdateNewsSender {
   std::jthread repeats_;
 };
 
-// Of this host's wardomd. nullopt: the last news was of another host, or that one has been in
-// service with all its guests since.
-std::optional<api::KeptUpdateNews> kept_news_of(const std::string& host);
+// The last that this host's wardomd has heard, of any update. Empty: that update is complete, or
+// its host has been in service with all its guests since.
+api::UpdateNews kept_news();
 
 }  // namespace wardom::host_admin

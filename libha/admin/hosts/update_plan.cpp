@@ -25,9 +25,15 @@ Outcome<std::vector<const HostConfig*>> chosen_hosts(const LocalDomain& domain,
   return hosts;
 }
 
-// A new record replaces the old one.
-Outcome<void> check_no_guest_is_forgotten(const api::Status& status,
+// A new update replaces this host's record, and the news on all hosts.
+Outcome<void> check_no_guest_is_forgotten(const api::Status& status, const HostConfig& self,
                                           const std::vector<const HostConfig*>& hosts) {
+  const auto news = kept_news();
+  for (const auto& name : news.stopped)
+    if (news.origin != self.name && is_still_off(status, name))
+      return stop(kRefused, "an update that ran on " + news.origin + " has stopped " + name +
+                                " for the reboot of " + news.host +
+                                "; finish that update there, or start the guest");
   const auto last = load_update().value_or(UpdateRecord{});
   for (const auto& earlier : last.hosts) {
     if (std::ranges::count(hosts, earlier.name, &HostConfig::name) != 0) continue;
@@ -51,10 +57,10 @@ bool was_given_up(const HostUpdate& host) {
 // a day any may be.
 void review_stopped_guests(const api::Status& status, HostUpdate& host) {
   std::erase_if(host.stopped, [&](const auto& guest) { return !is_still_off(status, guest); });
-  const auto kept = is_update_recent() ? kept_news_of(host.name) : std::nullopt;
+  const auto news = is_update_recent() ? kept_news() : api::UpdateNews{};
   std::vector<std::string> left_off;
   for (auto& guest : std::exchange(host.stopped, {})) {
-    const bool is_due = kept && std::ranges::count(kept->news.stopped, guest) != 0;
+    const bool is_due = news.host == host.name && std::ranges::count(news.stopped, guest) != 0;
     (is_due ? host.stopped : left_off).push_back(std::move(guest));
   }
   if (!left_off.empty())
@@ -103,7 +109,7 @@ UpdateRecord take_up_record(const api::Status& status, const UpdateOptions& opti
 Outcome<void> plan_update(LocalDomain& domain, const UpdateOptions& options, UpdateRecord& record) {
   BOOST_OUTCOME_TRY(auto hosts, chosen_hosts(domain, options));
   BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
-  BOOST_OUTCOME_TRY(check_no_guest_is_forgotten(status, hosts));
+  BOOST_OUTCOME_TRY(check_no_guest_is_forgotten(status, domain.self(), hosts));
   record = take_up_record(status, options, hosts);
   std::erase_if(hosts, [&](const HostConfig* host) {
     return std::ranges::find(record.hosts, host->name, &HostUpdate::name)->stage !=
