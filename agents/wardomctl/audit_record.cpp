@@ -5,12 +5,14 @@
 #include <cstdint>
 #include <iostream>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "agents/wardomctl/command.hpp"
 #include "libha/base/text/join.hpp"
 #include "libha/config/config.hpp"
 #include "libha/control/client/client.hpp"
+#include "libha/control/client/operation.hpp"
 #include "libha/features/audit/trail/journal.hpp"
 #include "libha/features/audit/trail/own_chain.hpp"
 
@@ -55,6 +57,9 @@ int audited(const std::string& action, const std::string& subject, const std::st
                      .result = audit::Outcome::requested};
   const auto link = std::make_shared<std::uint64_t>();
   record_direct(entry, link);
+  // The first is one host's part of a push; during the second there is no domain to tell.
+  std::optional<RunningOperation> operation;
+  if (action != "config-apply" && action != "setup") operation.emplace(action);
   const int exit_code = run();
   entry.result = audit::outcome_of(exit_code);
   if (exit_code != kDone) entry.error = last_failure();

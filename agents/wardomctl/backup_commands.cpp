@@ -143,15 +143,17 @@ int restore_backup(const std::string& socket, const BackupOptions& options) {
                                              restored.written, restored.defined, restored.notes}));
     return print_errors(restored.outcome);
   }
+  const auto count = "backup of " + printable(saved.value().made) + ": " +
+                     std::to_string(restored.changes.size()) + " of its " +
+                     std::to_string(saved.value().guests.size()) + " guests";
+  if (restored.outcome.code == kDone && options.dry_run && options.volume.path.empty())
+    std::cout << count << " would change\n";
   for (const auto& path : restored.written)
     std::cout << (options.dry_run ? "would write " : "wrote ") << path << "\n";
   for (const auto& guest : restored.defined)
     std::cout << (options.dry_run ? "would define " : "defined ") << guest << "\n";
   std::cout << changes_text(restored.changes);
-  if (restored.outcome.code == kDone && (!options.dry_run || options.volume.path.empty()))
-    std::cout << "backup of " << printable(saved.value().made) << ": " << restored.changes.size()
-              << " of its " << saved.value().guests.size() << " guests"
-              << (options.dry_run ? " would change\n" : " changed\n");
+  if (restored.outcome.code == kDone && !options.dry_run) std::cout << count << " changed\n";
   for (const auto& note : restored.notes) std::cout << "note: " << note << "\n";
   std::cout.flush();
   return print_errors(restored.outcome);

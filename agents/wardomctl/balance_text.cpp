@@ -109,6 +109,8 @@ std::string balance_headline(const api::BalanceSummary& state, const Paint& pain
 std::string nothing_to_move(const api::BalancePlan& plan) {
   const auto known = std::ranges::count_if(
       plan.hosts, [](const api::BalanceHost& host) { return host.before.has_value(); });
+  if (!plan.postponed.empty() || !plan.conflicts.empty())
+    return "nothing to migrate now, although a rule is broken\n";
   return known < 2 ? "nothing to migrate: that takes two hosts with fresh figures\n"
                    : "nothing to migrate: no guest that is free to go would gain enough\n";
 }
@@ -140,16 +142,22 @@ std::string paragraphs(std::vector<std::string> parts) {
 
 std::string print_balance_moves(const api::BalancePlan& plan, const Paint& paint) {
   const auto& moves = plan.moves;
-  return paragraphs({moves.empty() ? nothing_to_move(plan) : move_table(moves, paint),
-                     conflict_lines(plan, paint) + left_out_lines(plan, paint)});
+  auto answer = moves.empty()       ? nothing_to_move(plan)
+                : moves.size() == 1 ? "1 migration is advised\n"
+                                    : std::to_string(moves.size()) + " migrations are advised\n";
+  answer += conflict_lines(plan, paint);
+  for (const auto& rule : plan.postponed)
+    answer += paint(Colour::warning, "postponed") + "  " + printable(rule.what) + "\n";
+  return paragraphs(
+      {answer, moves.empty() ? "" : move_table(moves, paint), left_out_lines(plan, paint)});
 }
 
 std::string print_balance_plan(const api::BalancePlan& plan, const Paint& paint, bool unicode) {
   const bool busy = !plan.round.empty();
   return paragraphs(
-      {balance_headline(plan, paint) +
-           (busy ? "a round is under way; `wardomctl balance status` shows it\n" : ""),
-       load_table(plan, paint, unicode), print_balance_moves(plan, paint)});
+      {print_balance_moves(plan, paint), load_table(plan, paint, unicode),
+       balance_headline(plan, paint) +
+           (busy ? "a round is under way; `wardomctl balance status` shows it\n" : "")});
 }
 
 std::string print_balance_status(const api::BalanceStatus& status, const Paint& paint) {

@@ -23,13 +23,21 @@ struct ProblemExplanation {
   std::string check;
   std::string meaning;
   std::string manual;
+  std::string consequence;
+  std::string remedy;
 };
-BOOST_DESCRIBE_STRUCT(ProblemExplanation, (), (id, severity, check, meaning, manual))
+BOOST_DESCRIBE_STRUCT(ProblemExplanation, (),
+                      (id, severity, check, meaning, manual, consequence, remedy))
 
 ProblemExplanation explanation_of(const std::string& id, const catalogue::Entry& entry) {
   const auto& usual = entry.cases.at("");
-  return {id, to_text(usual.severity), usual.check, entry.more,
-          "/usr/share/doc/wardom/docs/" + entry.page};
+  return {id,
+          to_text(usual.severity),
+          usual.check,
+          entry.meaning,
+          "/usr/share/doc/wardom/docs/" + entry.page,
+          entry.consequence,
+          entry.advice};
 }
 
 int list_problems(bool as_json) {
@@ -66,9 +74,11 @@ int explain_problem(const ExplainOptions& options) {
   if (options.as_json)
     print_json(mapping::write(shown));
   else
-    std::cout << wrapped(entry->more, kHelpColumns) << "\n\nusual severity:  " << shown.severity
-              << "\ndoctor's check:  " << shown.check << "\nmanual:          " << shown.manual
-              << "\n";
+    std::cout << wrapped(shown.meaning, kHelpColumns) << "\n\n"
+              << wrapped("What follows: " + shown.consequence, kHelpColumns) << "\n\n"
+              << wrapped("What to do: " + shown.remedy, kHelpColumns)
+              << "\n\nusual severity:  " << shown.severity << "\ndoctor's check:  " << shown.check
+              << "\nmanual:          " << shown.manual << "\n";
   return kDone;
 }
 

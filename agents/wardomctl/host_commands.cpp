@@ -5,6 +5,7 @@
 #include <csignal>
 #include <iostream>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "agents/wardomctl/audit_record.hpp"
@@ -13,8 +14,10 @@
 #include "libha/admin/hosts/reboot.hpp"
 #include "libha/admin/hosts/shutdown.hpp"
 #include "libha/admin/hosts/update.hpp"
+#include "libha/admin/hosts/update_plan.hpp"
 #include "libha/admin/remote/flags.hpp"
 #include "libha/admin/setup/execution.hpp"
+#include "libha/control/client/operation.hpp"
 
 namespace wardom::ctl {
 namespace {
@@ -68,8 +71,11 @@ void print_update(const host_admin::UpdateRecord& record, bool as_json) {
     const auto kernel = [](const std::string& name) {
       return name.empty() ? "-" : printable(name);
     };
+    const bool has_stopped = shown.error && host.stage != host_admin::UpdateStage::waiting &&
+                             host.stage != host_admin::UpdateStage::done;
+    const std::string stage = host.skipped ? "skipped" : mapping::word_of(host.stage);
     table.add({{host.name},
-               {host.skipped ? "skipped" : mapping::word_of(host.stage)},
+               {has_stopped ? "stopped while " + stage : stage},
                {kernel(host.kernel_before)},
                {kernel(host.kernel_after)}});
   }
@@ -79,15 +85,26 @@ void print_update(const host_admin::UpdateRecord& record, bool as_json) {
     std::cout << table.print(Paint(stdout_takes_colours()));
 }
 
+std::string update_elsewhere() {
+  const auto status = call<api::GetStatus>(kDefaultSocket, {}, kAskPatience).reply;
+  for (const auto& one : status ? status->operations : std::vector<api::Operation>{})
+    if (one.kind == "host-update")
+      return printable("one by " + one.by + " is under way (" + one.step + "); ask there");
+  for (const auto& one : status ? status->problems : std::vector<api::Problem>{})
+    if (one.id == ("update-stopped"_problem).name)
+      return printable(one.where + ": " + one.what + "; " + one.do_);
+  return "ask where it was typed";
+}
+
 int show_update(bool as_json) {
   if (::geteuid() != 0) return fail(kRefused, "host update --status needs root; run it with sudo");
   auto record = host_admin::load_update();
-  if (!record) return fail(kFailed, "no update was run on this host; ask where it was typed");
+  if (!record) return fail(kFailed, "no update was run on this host; " + update_elsewhere());
   if (host_admin::was_interrupted(*record))
     record->error = "an interruption; run the command again to go on";
-  print_update(*record, as_json);
   if (!as_json && !record->error.empty())
-    std::cout << "stopped at " << setup::printable_lines(record->error) << "\n";
+    std::cout << "stopped at " << setup::printable_lines(record->error) << "\n\n";
+  print_update(*record, as_json);
   return kDone;
 }
 
@@ -102,7 +119,10 @@ int update(const UpdateWords& words) {
     host_admin::UpdateRecord record;
     const auto updated = host_admin::update_hosts(words, record);
     if (!updated && record.error.empty()) record.error = updated.error().message;
-    if (updated || words.as_json) print_update(record, words.as_json);
+    if (updated && words.dry_run && !words.as_json)
+      std::cout << host_admin::plan_text(record);
+    else if (updated || words.as_json)
+      print_update(record, words.as_json);
     return updated ? kDone : fail_at_stop(updated.error());
   };
   if (words.dry_run) return run();
@@ -334,6 +354,8 @@ int shut_down(const ShutdownWords& words) {
   if (words.deadline < host_admin::kShortestShutdown || words.deadline > std::chrono::hours{1})
     return fail(kUsage, "--deadline: give a time from 10s to 1h");
   std::signal(SIGHUP, SIG_IGN);
+  std::optional<RunningOperation> operation;
+  if (!words.dry_run) operation.emplace("domain-shutdown");
   const auto outcome = host_admin::shut_down_domain(words);
   if (!outcome) return fail_at_stop(outcome.error());
   const auto& [waves, hosts, killed, stayed_on, errors, stays_disarmed] = outcome.value();
@@ -352,7 +374,7 @@ int shut_down(const ShutdownWords& words) {
     print_json(mapping::write(
         ShutdownOrder{words.dry_run, order, hosts, stays_disarmed, errors, killed, stayed_on}));
   else if (words.dry_run)
-    std::cout << text;
+    std::cout << "the domain can be shut down, in this order:\n" << text;
   else if (errors.empty())
     std::cout << "Wardom's guests are off, and start again "
               << (stays_disarmed ? "only" : "when the hosts have booted, or")

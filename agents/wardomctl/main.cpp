@@ -72,14 +72,17 @@ void add_views(CLI::App& app, Options& options, int& exit_code) {
                     : show_view<api::GetStatus>(options.socket, options.as_json, {}, print);
   });
 
-  auto* why = app.add_subcommand("why", "The evidence behind the state of a host or guest");
+  auto* why = app.add_subcommand("why", "The state of a host or guest, its cause, and what to do");
+  why->add_flag("-v,--verbose", options.verbose, "All facts that are on record");
   add_json_flag<api::Why>(*why, options.as_json);
   why->add_option("HOST|GUEST", options.subject, "Its name")->required();
   why->callback([&] {
     auto answer =
         ask(options.socket, api::request_of<api::AskWhy>({options.subject}), kAskPatience);
     if (answer.exit_code == kDone) add_fencer_facts(answer.result);
-    exit_code = show_answer(answer, options.as_json, print_why);
+    exit_code = show_answer(answer, options.as_json, [&](const auto& shown, const Paint& paint) {
+      return print_why(shown, options.verbose, paint);
+    });
   });
 
   auto* whatif = app.add_subcommand(

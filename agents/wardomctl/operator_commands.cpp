@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <iostream>
 #include <memory>
 #include <optional>
@@ -76,7 +77,8 @@ int confirm_dead(const WordOptions& options) {
   if (boot.empty()) {
     if (::isatty(STDIN_FILENO) != 1)
       return fail(kRefused, "host confirm-dead: standard input is no terminal, so nothing can be "
-                            "confirmed; a script says --yes-i-saw-it-off INCARNATION");
+                            "confirmed. A script gives --yes-i-saw-it-off and the boot's id, which "
+                            "`wardomctl host show " + options.host + "` prints as `incarnation`");
     const auto answer = call<api::ShowHost>(options.socket, {options.host}, kAskPatience);
     if (answer.error_id == ErrorId::no_such_host)
       return fail(kFailed, answer.error + ". For a host of a domain that this one waits for, "
@@ -93,7 +95,7 @@ int confirm_dead(const WordOptions& options) {
   return say<api::ConfirmDead>(
       options, {.host = options.host, .incarnation = boot},
       "host " + options.host + ", incarnation " + boot +
-          ", is recorded as dead; its guests start elsewhere after L_late");
+          ", is recorded as dead; its guests start elsewhere once its last writes have landed");
 }
 
 int disarm(const WordOptions& options) {
@@ -122,6 +124,19 @@ struct Leaving {
   std::vector<std::string> stay;   // with the reason
   std::vector<std::string> others; // Pacemaker's
 };
+
+// For the guests that cannot leave it; each after a line break.
+std::string remedies_text(const std::string& socket, const api::HostDetails& host) {
+  const auto status = call<api::GetStatus>(socket, {}, kAskPatience).reply;
+  std::string text;
+  for (const auto& problem : status ? status->problems : std::vector<api::Problem>{})
+    if (problem.id == ("guest-cannot-leave"_problem).name && host.maintenance &&
+        std::ranges::any_of(host.maintenance->leaving, [&](const auto& guest) {
+          return std::ranges::count(problem.guests, guest.name) != 0;
+        }))
+      text += "\nfor " + printable(problem.where + ": " + problem.do_);
+  return text.empty() ? "\n`wardomctl status` says what to do" : text;
+}
 
 Leaving leaving_of(const api::HostDetails& host) {
   Leaving left;
@@ -216,8 +231,7 @@ int wait_until_left(const WordOptions& options, const std::string& host, const a
     if (stuck)
       return fail(kFailed, "host " + host + " is in maintenance, and these guests stay on it:\n  " +
                                joined(left.stay, "\n  ") + managed +
-                               (left.restart ? "" : "\n--restart lets them be shut down, to start "
-                                                    "elsewhere") +
+                               remedies_text(options.socket, *answer.reply) +
                                LeftBehind(options.socket, host).text());
     if (left.go.empty()) {
       const LeftBehind behind(options.socket, host);

@@ -9,6 +9,7 @@
 
 #include "agents/wardomctl/command.hpp"
 #include "agents/wardomctl/result_fields.hpp"
+#include "libha/api/guest_state_text.hpp"
 
 namespace wardom::ctl {
 
@@ -58,6 +59,14 @@ class Partial {
 
   const boost::json::value* json_;
 };
+
+// Of any guest that has `state` and `condition`. A later release's state prints as it is.
+template <class Guest>
+TextCell guest_state_cell(Partial<Guest> guest) {
+  const auto state = guest[&Guest::state].value();
+  return state_cell(state ? api::plain_state(*state, guest[&Guest::condition].value())
+                          : guest[&Guest::state].text());
+}
 
 // Asks, and shows the answer without a check of its type: `print` takes a Partial, or any JSON.
 template <class Command>

@@ -4,40 +4,13 @@
 #include <cmath>
 #include <optional>
 
+#include "agents/wardomctl/print_problems.hpp"
 #include "libha/core/base/timing.hpp"
 
 namespace wardom::ctl {
 namespace {
 
 namespace json = boost::json;
-
-std::string findings(Partial<std::vector<api::Problem>> list, const std::string& label,
-                     const Paint& paint) {
-  std::string out;
-  for (const auto& one : list.items()) {
-    out += label + "  ";
-    if (one[&api::Problem::where]) out += one[&api::Problem::where].text() + ": ";
-    out += one[&api::Problem::what].text();
-    if (const auto id = one[&api::Problem::id]) out += paint(Colour::faint, " [" + id.text() + "]");
-    out += "\n";
-    if (one[&api::Problem::do_].text() != "-")
-      out += paint(Colour::strong, "     do") + "  " + one[&api::Problem::do_].text() + "\n";
-  }
-  return out;
-}
-
-std::string problems(Partial<api::Status> status, const Paint& paint) {
-  const auto known = status[&api::Status::problems];
-  if (!known.json().is_array())
-    return paint(Colour::warning, "problems: unknown, wardomd does not tell") + "\n";
-  const auto out = findings(known, paint(Colour::bad, "problem"), paint);
-  const auto none =
-      status[&api::Status::unreported].items().empty()
-          ? paint(Colour::good, "no problems")
-          : paint(Colour::warning, "no problem is known here, but not all hosts report");
-  return (out.empty() ? none + "\n" : out) +
-         findings(status[&api::Status::notes], paint(Colour::warning, "   note"), paint);
-}
 
 std::string in_seconds(Partial<double> time) { return time ? time.text() + " s" : "-"; }
 
@@ -94,6 +67,15 @@ std::string lease_text(Partial<api::Status> status, bool verbose) {
          std::to_string(seconds) + (unleased ? " s if it holds a lease" : " s");
 }
 
+std::string reserve_text(Partial<api::Status> status, const Paint& paint) {
+  const auto spare = status[&api::Status::spare_hosts].value();
+  if (!spare || status[&api::Status::guests].items().empty()) return {};
+  if (*spare == 0) return "\n" + paint(Colour::warning, "not every host may fail") +
+                          ": some guest would find no place";
+  return "\nthere is room for the failure of any " +
+         (*spare == 1 ? "one host" : std::to_string(*spare) + " hosts");
+}
+
 std::string headline(Partial<api::Status> status, bool verbose, const Paint& paint) {
   if (without_volume(status))
     return "domain " + paint(Colour::strong, status[&api::Status::domain].text()) +
@@ -107,7 +89,7 @@ std::string headline(Partial<api::Status> status, bool verbose, const Paint& pai
     out += "armed or not: unknown";
   else
     out += *armed ? "armed" : paint(Colour::warning, disarmed_text(status));
-  out += lease_text(status, verbose);
+  out += reserve_text(status, paint) + lease_text(status, verbose);
   return out + outage_text(status) + quorum_text(status, verbose, paint) + "\n";
 }
 
@@ -116,7 +98,8 @@ TextTable host_table(Partial<std::vector<api::Host>> hosts, const std::string& s
   const bool with_health = std::ranges::any_of(hosts.items(), [](auto host) {
     return host[&api::Host::health].text("unknown") != "unknown";
   });
-  std::vector<std::string> titles{"HOST", "STATE", "MGMT", "STORAGE", "DISK", "POWER", "LAST SEEN"};
+  std::vector<std::string> titles{"HOST",      "STATE", "MGMT",     "STORAGE",
+                                  "DISK BEAT", "POWER", "LAST SEEN"};
   if (verbose) titles.emplace_back("INCARNATION");
   if (with_health) titles.emplace_back("HEALTH");
   TextTable table(std::move(titles));
@@ -150,7 +133,8 @@ TextTable guest_table(Partial<std::vector<Guest>> guests, bool verbose) {
   for (const auto& guest : guests.items()) {
     std::vector<TextCell> row = {{guest[&Guest::name].text()},
                                  {guest[&Guest::owner].text()},
-                                 state_cell(guest[&Guest::state].text()),
+                                 verbose && !kAll ? state_cell(guest[&Guest::state].text())
+                                                  : guest_state_cell(guest),
                                  {guest[&Guest::wanted].text()}};
     if (verbose) row.push_back({guest[&Guest::generation].text(), Colour::none, true});
     row.push_back({guest[&Guest::priority].text(), Colour::none, true});
@@ -168,7 +152,7 @@ TextTable guest_table(Partial<std::vector<Guest>> guests, bool verbose) {
 }  // namespace
 
 std::string print_status(Partial<api::Status> status, bool verbose, const Paint& paint) {
-  std::string out = problems(status, paint) + "\n" + headline(status, verbose, paint);
+  std::string out = print_condition(status, paint) + "\n" + headline(status, verbose, paint);
   const auto hosts =
       host_table(status[&api::Status::hosts], status[&api::Status::self].text(""), verbose);
   if (!hosts.empty()) out += "\n" + hosts.print(paint);

@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "agents/wardomctl/print_problems.hpp"
+
 namespace wardom::ctl {
 namespace {
 
@@ -62,7 +64,8 @@ TextCell longest_down(Partial<api::ListedRecovery> recovery) {
   const auto bound = bound_words(recovery[&api::ListedRecovery::down_bound]);
   const auto longest = (bound.empty() ? "" : bound + " ") +
                        span(recovery[&api::ListedRecovery::longest_down_ms].value());
-  const auto left = recovery[&api::ListedRecovery::not_restarted].items();
+  auto left = recovery[&api::ListedRecovery::not_restarted].items();
+  for (const auto& lost : recovery[&api::ListedRecovery::unprotected].items()) left.push_back(lost);
   if (left.empty()) return {longest};
   return {(longest == "-" ? "" : longest + "; ") + "not restarted: " + some_names(left),
           Colour::bad};
@@ -70,12 +73,21 @@ TextCell longest_down(Partial<api::ListedRecovery> recovery) {
 
 }  // namespace
 
-std::string print_why(Partial<api::Why> why, const Paint& paint) {
-  const auto state = state_cell(why[&api::Why::state].text());
-  std::string out = why[&api::Why::kind].text() + " " +
-                    paint(Colour::strong, why[&api::Why::about].text()) + " is " +
-                    paint(state.colour, state.text) + "\n";
-  const auto chain = why[&api::Why::chain].items();
+std::string print_why(Partial<api::Why> why, bool verbose, const Paint& paint) {
+  constexpr std::ptrdiff_t kLastFacts = 6;
+  const auto about = why[&api::Why::about].text();
+  std::string out;
+  for (const auto& line : why[&api::Why::answer].items())
+    out += (out.empty() ? paint(Colour::strong, line.text()) : line.text()) + "\n";
+  if (out.empty())
+    out = why[&api::Why::kind].text() + " " + about + " is " + why[&api::Why::state].text() + "\n";
+  out += print_problems(why[&api::Why::problems], paint) + "\n";
+  auto chain = why[&api::Why::chain].items();
+  if (!verbose && std::ssize(chain) > kLastFacts) {
+    out += "the last " + std::to_string(kLastFacts) + " of " + std::to_string(chain.size()) +
+           " facts; --verbose shows all:\n";
+    chain.erase(chain.begin(), chain.end() - kLastFacts);
+  }
   const bool tellers = !chain.empty() && chain.front()[&api::WhyFact::on];
   std::vector<std::string> titles{"TIME", "SOURCE", "WHAT"};
   if (tellers) titles.insert(titles.begin() + 1, "ON");
@@ -102,6 +114,8 @@ std::string print_timeline(Partial<api::Timeline> timeline, const Paint& paint) 
   out += "\n";
   if (timeline[&api::Timeline::cause_text])
     out += "cause: " + timeline[&api::Timeline::cause_text].text() + "\n";
+  if (const auto lost = timeline[&api::Timeline::unprotected].items(); !lost.empty())
+    out += paint(Colour::bad, "not protected, and went down with it: " + some_names(lost)) + "\n";
   TextTable steps({"AFTER", "ON", "WHAT", "DETAIL"});
   for (const auto& step : timeline[&api::Timeline::steps].items()) {
     const auto plain = step[&api::TimelineStep::text];

@@ -8,7 +8,7 @@
 
 namespace wardom::ctl {
 
-std::string print_why(Partial<api::Why> why, const Paint& paint);
+std::string print_why(Partial<api::Why> why, bool verbose, const Paint& paint);
 std::string print_timeline(Partial<api::Timeline> timeline, const Paint& paint);
 std::string print_timeline_list(Partial<std::vector<api::ListedRecovery>> list, const Paint& paint);
 

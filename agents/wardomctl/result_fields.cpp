@@ -47,7 +47,8 @@ TextCell signal_cell(const std::string& word) {
 
 TextCell state_cell(const std::string& state) {
   if (state == "alive" || state == "running" || state == "holding") return {state, Colour::good};
-  if (state == "dead" || state == "refused" || state == "failed" || state == "hung")
+  if (state == "dead" || state == "refused" || state == "failed" || state == "hung" ||
+      state == "down")
     return {state, Colour::bad};
   if (state == "-" || state == "left" || state == "maintenance" || state == "stopped")
     return {state, Colour::faint};

@@ -56,14 +56,16 @@ std::string print_rules(const api::ListRules::Reply& rules, const Paint& paint) 
     std::vector<std::string> guests;
     guests.reserve(rule.guests.size());
     for (const auto& guest : rule.guests)
-      guests.push_back(printable(guest.name) + " (" + printable(guest.host.value_or("off")) + ")");
+      guests.push_back(printable(guest.name) + " (" + printable(guest.host.value_or("off")) +
+                       (guest.soft && !rule.soft ? ", soft)" : ")"));
     const auto by = printable(rule.apart_by);
     const auto why = printable(rule.why);
-    table.add(
-        {{printable(rule.kind) + " " + printable(rule.name) + (by.empty() ? "" : ", by " + by) +
-          (rule.soft ? ", soft" : "")},
-         {wardom::some_names(guests)},
-         why.empty() ? TextCell{"holds", Colour::good} : TextCell{"broken: " + why, Colour::bad}});
+    table.add({{printable(rule.kind) + " " + printable(rule.name) +
+                (by.empty() ? "" : ", by " + by) + (rule.soft ? ", soft" : "")},
+               {wardom::some_names(guests)},
+               !why.empty()          ? TextCell{"broken: " + why, Colour::bad}
+               : rule.remark.empty() ? TextCell{"holds", Colour::good}
+                                     : TextCell{printable(rule.remark), Colour::warning}});
   }
   return table.empty() ? "no guest has a placement rule\n" : table.print(paint);
 }
@@ -92,17 +94,20 @@ int apply_file(const std::string& socket, const ApplyOptions& options) {
     plan.outcome.errors.emplace_back("nothing was changed");
     return print_errors(plan.outcome);
   }
-  if (!options.as_json) std::cout << changes_text(plan.changes) << std::flush;
+  const auto count = std::to_string(plan.changes.size()) + " of " +
+                     std::to_string(file.guests.size()) +
+                     (file.guests.size() == 1 ? " guest" : " guests");
+  if (!options.as_json)
+    std::cout << (options.dry_run ? count + " would change\n" : "") << changes_text(plan.changes)
+              << std::flush;
   if (!options.dry_run)
     if (const auto outcome = rules::apply_rules(ask_daemon, plan.changes, progress_on_stderr());
         outcome.code != kDone)
       return print_errors(outcome);
   if (options.as_json)
     std::cout << mapping::write(changes_json(plan.changes, options.dry_run)) << "\n";
-  else
-    std::cout << plan.changes.size() << " of " << file.guests.size()
-              << (file.guests.size() == 1 ? " guest" : " guests")
-              << (options.dry_run ? " would change\n" : " changed\n");
+  else if (!options.dry_run)
+    std::cout << count << " changed\n";
   return kDone;
 }
 

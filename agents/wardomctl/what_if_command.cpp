@@ -30,8 +30,11 @@ std::string print_what_if(const api::WhatIf& foreseen, const Paint& paint) {
            "\n";
   TextTable table({"GUEST", "FROM", "TO", "WHY", "NOT TO"});
   std::size_t unplaced = 0;
+  std::vector<std::string> remedies;
   for (const auto& guest : foreseen.guests) {
     if (!guest.to) ++unplaced;
+    if (!guest.do_.empty() && std::ranges::count(remedies, guest.do_) == 0)
+      remedies.push_back(guest.do_);
     table.add({{printable(guest.name)},
                {printable(guest.from)},
                {printable(guest.to.value_or("nowhere")), guest.to ? Colour::none : Colour::bad},
@@ -45,7 +48,9 @@ std::string print_what_if(const api::WhatIf& foreseen, const Paint& paint) {
           ? "all " + total + (unprotected.empty() ? "" : " protected guests") +
                 " would find a place"
           : paint(Colour::bad, std::to_string(unplaced) + " of " + total + " would find no place");
-  return out + table.print(paint) + "\n" + sum + "\n";
+  for (const auto& remedy : remedies)
+    out += paint(Colour::strong, "do") + "  " + printable(remedy) + "\n";
+  return sum + "\n" + out + "\n" + table.print(paint);
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "agents/wardomd/feature.hpp"
 #include "libha/features/hosts/host_requests.hpp"
 #include "libha/features/hosts/key_requests.hpp"
+#include "libha/features/hosts/operation_board.hpp"
 #include "libha/features/hosts/power_down.hpp"
 #include "libha/features/hosts/quorum_requests.hpp"
 #include "libha/features/hosts/reboot_watch.hpp"
@@ -30,16 +31,19 @@ class HostsFeature final : public Feature {
                         PowerDown::Outputs{context_.teller(), host_stops_});
     update_.emplace(context_.sight, *context_.relay, context_.state_dir() / api::kUpdateNewsFile,
                     context_.teller());
-    handlers.add(hosts_, keys_, quorum_, volume_, *power_down_, *update_);
+    handlers.add(hosts_, keys_, quorum_, volume_, *power_down_, *update_,
+                 operations_.emplace(context_.sight, *context_.relay));
   }
   void every_second() override {
     power_down_->every_second();
     update_->every_second();
     reboots_.every_second();
+    operations_->every_second();
   }
   void add_to(StatusContext& status) override {
     update_->add_problems(status.problems);
     reboots_.add_problems(status.problems);
+    status.operations = operations_->operations();
   }
 
  private:
@@ -66,6 +70,7 @@ class HostsFeature final : public Feature {
   // From open() on.
   std::optional<PowerDown> power_down_;
   std::optional<UpdateWatch> update_;
+  std::optional<OperationBoard> operations_;
 };
 
 }  // namespace wardom::daemon

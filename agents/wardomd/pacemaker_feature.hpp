@@ -21,8 +21,11 @@ class PacemakerFeature final : public Feature {
     listen(events.described, [this](const auto& done) { requests_->on_described(done); });
   }
   void open(CommandHandlers& handlers) override {
-    handlers.add(desk_, requests_.emplace(context_.to_core, *context_.hypervisor, inspections_));
+    handlers.add(desk_, requests_.emplace(context_.to_core, *context_.hypervisor, inspections_,
+                                          failed_starts_));
   }
+  void every_second() override { failed_starts_.every_second(); }
+  void add_to(StatusContext& status) override { failed_starts_.add_problems(status.problems); }
 
  private:
   void log(const Alert& alert) const {
@@ -34,6 +37,7 @@ class PacemakerFeature final : public Feature {
   Inspections& inspections_;
   PacemakerDesk desk_{context_.config, context_.self.id, [] { return read_clocks().wall; },
                       context_.teller(), [this](const Alert& alert) { log(alert); }};
+  FailedStarts failed_starts_{context_.sight, context_.teller()};
   std::optional<PacemakerRequests> requests_;
 };
 

@@ -37,6 +37,7 @@ void StatusFeature::subscribe(runtime::LoopEvents& events) {
   listen(events.beat, [this](const Beat& beat, Instant at) { overview_.on_beat(beat, at); });
   listen(events.host_report, [this](const auto& report) { overview_.on_report(report); });
   listen(events.step, [this](const wire::StepMessage& step) {
+    unprotected_.on_step(step);
     if (step.teller == context_.self.id)
       metrics_.on_step(step, history::counted_from(context_.loop->book(), step), context_.self.id);
   });
@@ -60,6 +61,7 @@ void StatusFeature::after_turn() {
 void StatusFeature::every_second() {
   failover_check_.look(context_.member(), read_clocks().at);
   overview_.every_second(context_.member(), read_clocks().at);
+  unprotected_.every_second(context_.sight(), overview_.unprotected(), *context_.loop);
   check_watchdog();
 }
 
@@ -91,6 +93,8 @@ void StatusFeature::check_watchdog() {
 void StatusFeature::add_to(StatusContext& status) {
   status.unplaced = failover_check_.unplaced();
   status.tolerated = failover_check_.tolerated();
+  status.foresight = &failover_check_;
+  unprotected_.add_problems(status, status.problems);
 }
 
 }  // namespace wardom::daemon

@@ -11,6 +11,7 @@
 #include "libha/features/status/metrics.hpp"
 #include "libha/features/status/metrics_server.hpp"
 #include "libha/features/status/overview.hpp"
+#include "libha/features/status/unprotected_watch.hpp"
 #include "libha/features/status/what_if.hpp"
 
 namespace wardom::daemon {
@@ -36,6 +37,7 @@ class StatusFeature final : public Feature {
   MigrationFeature& migration_;
   Foresight failover_check_;
   Overview overview_;
+  UnprotectedWatch unprotected_;
   std::optional<Instant> without_watchdog_;  // when that is to be reported
   Metrics metrics_;
   std::unique_ptr<MetricsServer> metrics_server_;

@@ -19,6 +19,7 @@
 #include "libha/api/host_commands.hpp"
 #include "libha/api/migration_tls.hpp"
 #include "libha/api/migrations.hpp"
+#include "libha/api/operations.hpp"
 #include "libha/api/pacemaker.hpp"
 #include "libha/api/quorum.hpp"
 #include "libha/api/reports.hpp"
@@ -33,7 +34,7 @@ using AllCommands =
     boost::mp11::mp_append<AccessCommands, AuditCommands, BalanceCommands, StatusCommands,
                            DomainViewCommands, GuestCommands, GuestSearchCommands, HealthCommands,
                            HistoryCommands, HostCommands, MigrationTlsCommands, MigrationCommands,
-                           PacemakerCommands, QuorumCommands, ReportCommands, RulesCommands,
-                           TimelineCommands, VolumeCommands, WhatIfCommands>;
+                           OperationCommands, PacemakerCommands, QuorumCommands, ReportCommands,
+                           RulesCommands, TimelineCommands, VolumeCommands, WhatIfCommands>;
 
 }  // namespace wardom::api

@@ -97,8 +97,9 @@ inline void json_keys(mapping::Keys<BalancePlanRequest>& keys) {
 }
 struct BalancePlan : BalanceSummary, BalanceAdvice {
   std::vector<BalanceHost> hosts{};
+  std::vector<core::RuleConflict> postponed{};  // broken rules that a later plan may fix
 };
-BOOST_DESCRIBE_STRUCT(BalancePlan, (BalanceSummary, BalanceAdvice), (hosts))
+BOOST_DESCRIBE_STRUCT(BalancePlan, (BalanceSummary, BalanceAdvice), (hosts, postponed))
 inline void json_keys(mapping::Keys<BalancePlan>& keys) {
   keys.may_lack().require(&BalancePlan::moves);
 }

@@ -40,12 +40,16 @@ struct RatedProblem {
   std::vector<std::string> hosts{};
   std::vector<std::string> guests{};
   std::uint32_t more_guests{0};
+  std::vector<core::RemedyCommand> commands{};
+  std::string operation{};
 };
 BOOST_DESCRIBE_STRUCT(RatedProblem, (),
-                      (id, severity, what, where, do_, domain, hosts, guests, more_guests))
+                      (id, severity, what, where, do_, domain, hosts, guests, more_guests, commands,
+                       operation))
 inline void json_keys(mapping::Keys<RatedProblem>& keys) {
   keys.null_if_default(&RatedProblem::domain)
-      .may_lack(&RatedProblem::id, &RatedProblem::more_guests);
+      .may_lack(&RatedProblem::id, &RatedProblem::more_guests)
+      .omit_default(&RatedProblem::commands, &RatedProblem::operation);
 }
 
 struct DomainHostLoad {
@@ -74,13 +78,6 @@ BOOST_DESCRIBE_STRUCT(DomainHost, (),
                       (name, id, state, because, links, disk, power, health, health_in_force,
                        maintenance, load, guests))
 
-// What to show in place of a state that would mislead.
-enum class GuestCondition : std::uint8_t {
-  unconfirmed,  // it was last seen running, but its host or that host's wardomd is silent
-  down,         // it is stopped, and is to run
-};
-BOOST_DESCRIBE_ENUM(GuestCondition, unconfirmed, down)
-
 struct DomainGuest {
   std::string name{};
   GuestId uuid{};
@@ -89,13 +86,15 @@ struct DomainGuest {
   Manager manager{Manager::wardom};
   std::uint64_t memory_mib{0};
   std::uint32_t vcpus{0};
-  GuestState state{GuestState::unknown};  // wardomd caches the text before this key
+  std::optional<WallTime> restarted_ms{};  // after a failure; until its next start or migration
+  GuestState state{GuestState::unknown};   // wardomd caches the text before this key
   std::optional<GuestCondition> condition{};
 };
 BOOST_DESCRIBE_STRUCT(DomainGuest, (),
-                      (name, uuid, owner, wanted, manager, memory_mib, vcpus, state, condition))
+                      (name, uuid, owner, wanted, manager, memory_mib, vcpus, restarted_ms, state,
+                       condition))
 inline void json_keys(mapping::Keys<DomainGuest>& keys) {
-  keys.omit_default(&DomainGuest::condition);
+  keys.omit_default(&DomainGuest::restarted_ms, &DomainGuest::condition);
 }
 
 struct DomainMigration {
@@ -132,11 +131,17 @@ struct DomainFields {
   std::optional<NewestRecovery> recovery{};
   std::vector<DomainHost> hosts{};
   std::vector<RatedProblem> problems{};
+  std::optional<unsigned> spare_hosts{};
+  std::vector<Operation> operations{};
 };
 BOOST_DESCRIBE_STRUCT(DomainFields, (),
                       (cluster, domain, self, decider, lock_version, level, armed, disarmed, hold,
                        volume_read, split_groups, tolerate, tolerated, migrations, recovery, hosts,
-                       problems))
+                       problems, spare_hosts, operations))
+template <std::derived_from<DomainFields> Fields>
+void json_keys(mapping::Keys<Fields>& keys) {
+  keys.may_lack(&DomainFields::spare_hosts, &DomainFields::operations);
+}
 
 struct LiveDomain : ViewStamp, DomainFields {
   std::vector<DomainGuest> guests{};

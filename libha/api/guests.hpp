@@ -2,6 +2,7 @@
 #pragma once
 
 #include <boost/json/object.hpp>
+#include <concepts>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -11,6 +12,13 @@
 #include "libha/api/words.hpp"
 
 namespace wardom::api {
+
+// What to show in place of a state that would mislead.
+enum class GuestCondition : std::uint8_t {
+  unconfirmed,  // it was last seen running, but its host or that host's wardomd is silent
+  down,         // it is stopped, and is to run or has failed under Pacemaker
+};
+BOOST_DESCRIBE_ENUM(GuestCondition, unconfirmed, down)
 
 // The responses are those in force, whether the guest's own or wardom.toml's.
 struct Guest {
@@ -28,10 +36,15 @@ struct Guest {
   FailureResponse on_crash{FailureResponse::leave};
   FailureResponse on_io_error{FailureResponse::leave};
   FailureResponse on_shutdown{FailureResponse::leave};
+  std::optional<GuestCondition> condition{};
 };
 BOOST_DESCRIBE_STRUCT(Guest, (),
                       (name, uuid, owner, state, generation, manager, priority, wanted, isolation,
-                       isolation_from, failures, on_crash, on_io_error, on_shutdown))
+                       isolation_from, failures, on_crash, on_io_error, on_shutdown, condition))
+template <std::derived_from<Guest> AnyGuest>
+void json_keys(mapping::Keys<AnyGuest>& keys) {
+  keys.omit_default(&Guest::condition);
+}
 
 struct ListedGuest : Guest {
   std::uint64_t memory_mib{0};
@@ -40,6 +53,7 @@ struct ListedGuest : Guest {
 };
 BOOST_DESCRIBE_STRUCT(ListedGuest, (Guest), (memory_mib, vcpus, reason))
 inline void json_keys(mapping::Keys<ListedGuest>& keys) {
+  json_keys<ListedGuest>(keys);
   keys.may_lack(&ListedGuest::memory_mib, &ListedGuest::vcpus, &ListedGuest::reason);
 }
 
@@ -83,6 +97,7 @@ BOOST_DESCRIBE_STRUCT(GuestDetails, (Guest),
                        home, needs, problems, xml))
 inline void json_keys(mapping::Keys<GuestDetails>& keys) {
   using G = GuestDetails;
+  json_keys<G>(keys);
   keys.may_lack(&G::soft, &G::apart_by, &G::together, &G::alive_when, &G::on_hang, &G::max_pause_ms,
                 &G::post_copy, &G::pinned, &G::storage_fence, &G::settings, &G::disks_on,
                 &G::problems, &G::xml);

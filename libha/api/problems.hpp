@@ -5,6 +5,16 @@
 #include <vector>
 
 #include "libha/base/json/mapping.hpp"
+#include "libha/core/model/problem.hpp"
+
+namespace wardom::core {
+
+BOOST_DESCRIBE_STRUCT(RemedyCommand, (), (command, on))
+inline void json_keys(mapping::Keys<RemedyCommand>& keys) {
+  keys.null_if_default(&RemedyCommand::on);
+}
+
+}  // namespace wardom::core
 
 namespace wardom::api {
 
@@ -16,10 +26,13 @@ struct Problem {
   std::string do_{};
   std::vector<std::string> hosts{};
   std::vector<std::string> guests{};
+  std::vector<core::RemedyCommand> commands{};  // that end it; none: it takes other work
+  std::string operation{};                      // the id of the one that has caused it
 };
-BOOST_DESCRIBE_STRUCT(Problem, (), (id, check, what, where, do_, hosts, guests))
+BOOST_DESCRIBE_STRUCT(Problem, (),
+                      (id, check, what, where, do_, hosts, guests, commands, operation))
 inline void json_keys(mapping::Keys<Problem>& keys) {
-  keys.may_lack().require(&Problem::what, &Problem::where);
+  keys.may_lack().require(&Problem::what, &Problem::where).null_if_default(&Problem::operation);
 }
 
 // What the check of a guest or of a migration refuses or remarks.

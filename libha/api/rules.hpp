@@ -42,21 +42,25 @@ struct ExportRules : Command<NoArguments, ExportedRules> {
 struct GuestOfRule {
   std::string name{};
   std::optional<std::string> host{};  // none: it is off
+  bool soft{false};                   // its own `apart` is
 };
-BOOST_DESCRIBE_STRUCT(GuestOfRule, (), (name, host))
+BOOST_DESCRIBE_STRUCT(GuestOfRule, (), (name, host, soft))
+inline void json_keys(mapping::Keys<GuestOfRule>& keys) { keys.omit_default(&GuestOfRule::soft); }
 
 struct PlacementRule {
   std::string kind{};  // as the option of `guest set`
-  std::string name{};  // of the group; or the hosts or labels
+  std::string name{};  // of the group; or the hosts, labels or guests
   bool soft{false};
   std::string apart_by{};
   std::vector<GuestOfRule> guests{};
   bool broken{false};
   std::string why{};
+  std::string remark{};  // on one that is not broken, and does not simply hold
 };
-BOOST_DESCRIBE_STRUCT(PlacementRule, (), (kind, name, soft, apart_by, guests, broken, why))
+BOOST_DESCRIBE_STRUCT(PlacementRule, (), (kind, name, soft, apart_by, guests, broken, why, remark))
 inline void json_keys(mapping::Keys<PlacementRule>& keys) {
-  keys.null_if_default(&PlacementRule::apart_by, &PlacementRule::why);
+  keys.null_if_default(&PlacementRule::apart_by, &PlacementRule::why)
+      .omit_default(&PlacementRule::remark);
 }
 struct ListRules : Command<NoArguments, std::vector<PlacementRule>> {
   static constexpr std::string_view kName = "guest-rules";

@@ -11,6 +11,7 @@
 
 #include "libha/api/guests.hpp"
 #include "libha/api/hosts.hpp"
+#include "libha/api/operations.hpp"
 
 namespace wardom::api {
 
@@ -86,6 +87,8 @@ struct RefusedInput {
 };
 BOOST_DESCRIBE_STRUCT(RefusedInput, (), (beats, ring_messages, cells))
 
+inline constexpr unsigned kMostSpareHosts = 3;
+
 struct Status {
   std::string domain{};
   std::string self{};
@@ -117,6 +120,9 @@ struct Status {
   std::optional<std::int64_t> volume_write_ms{};
   std::map<std::string, std::uint64_t> reports_waiting{};  // by sink
   RefusedInput refused{};
+  // So many hosts can fail at once, up to kMostSpareHosts, and all guests find a place.
+  std::optional<unsigned> spare_hosts{};
+  std::vector<Operation> operations{};
 
   // nullptr: the domain has none of that name.
   [[nodiscard]] const Host* find_host(std::string_view name) const {
@@ -134,10 +140,11 @@ BOOST_DESCRIBE_STRUCT(Status, (),
                        split_groups, quorum_device, armed, disarmed, on_grants_ms, volume_outage,
                        profile, volume_read, hosts, guests, unprotected, tolerate, tolerated,
                        problems, notes, unreported, migration_tls, volume_write_ms, reports_waiting,
-                       refused))
+                       refused, spare_hosts, operations))
 inline void json_keys(mapping::Keys<Status>& keys) {
   keys.may_lack(&Status::volume_outage, &Status::volume_read, &Status::tolerate, &Status::tolerated,
-                &Status::notes, &Status::unreported, &Status::migration_tls);
+                &Status::notes, &Status::unreported, &Status::migration_tls, &Status::spare_hosts,
+                &Status::operations);
 }
 
 struct KeyHolder {

@@ -33,8 +33,11 @@ struct Why {
   WhyKind kind{WhyKind::host};
   std::string state{};
   std::vector<WhyFact> chain{};
+  std::vector<std::string> answer{};  // for people: what holds now, then its last failure
+  std::vector<Problem> problems{};
 };
-BOOST_DESCRIBE_STRUCT(Why, (), (about, kind, state, chain))
+BOOST_DESCRIBE_STRUCT(Why, (), (about, kind, state, chain, answer, problems))
+inline void json_keys(mapping::Keys<Why>& keys) { keys.may_lack(&Why::answer, &Why::problems); }
 struct AskWhy : Command<WhyRequest, Why> {
   static constexpr std::string_view kName = "why";
 };
@@ -55,9 +58,10 @@ struct RecoverySummary {
   std::string proof{};
   WallTime first_sign{};
   bool finished{false};
+  std::vector<std::string> unprotected{};  // guests that went down with the host
 };
 BOOST_DESCRIBE_STRUCT(RecoverySummary, (),
-                      (id, host, cause, cause_text, proof, first_sign, finished))
+                      (id, host, cause, cause_text, proof, first_sign, finished, unprotected))
 
 struct TimelineStep {
   std::int64_t t_ms{0};  // from the first sign
@@ -93,7 +97,7 @@ struct Timeline : RecoverySummary {
 };
 BOOST_DESCRIBE_STRUCT(Timeline, (RecoverySummary), (steps, guests))
 inline void json_keys(mapping::Keys<Timeline>& keys) {
-  keys.may_lack(&Timeline::cause, &Timeline::cause_text);
+  keys.may_lack(&Timeline::cause, &Timeline::cause_text, &Timeline::unprotected);
 }
 struct GetTimeline : Command<TimelineRequest, Timeline> {
   static constexpr std::string_view kName = "timeline";
@@ -107,6 +111,9 @@ struct ListedRecovery : RecoverySummary {
 };
 BOOST_DESCRIBE_STRUCT(ListedRecovery, (RecoverySummary),
                       (guests, not_restarted, longest_down_ms, down_bound))
+inline void json_keys(mapping::Keys<ListedRecovery>& keys) {
+  keys.may_lack(&ListedRecovery::unprotected);
+}
 // Oldest first.
 struct ListRecoveries : Command<NoArguments, std::vector<ListedRecovery>> {
   static constexpr std::string_view kName = "timeline-list";

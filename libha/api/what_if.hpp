@@ -30,10 +30,11 @@ struct Placement {
   std::string why{};
   std::vector<Rejection> rejected{};
   std::uint64_t more_rejected{0};  // left out of a very large reply
+  std::string do_{};               // what would give it a place, if it has none
 };
-BOOST_DESCRIBE_STRUCT(Placement, (), (name, from, to, why, rejected, more_rejected))
+BOOST_DESCRIBE_STRUCT(Placement, (), (name, from, to, why, rejected, more_rejected, do_))
 inline void json_keys(mapping::Keys<Placement>& keys) {
-  keys.omit_default(&Placement::more_rejected);
+  keys.omit_default(&Placement::more_rejected, &Placement::do_);
 }
 
 struct WhatIf {

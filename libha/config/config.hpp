@@ -18,6 +18,7 @@
 #include "libha/config/power_devices.hpp"
 #include "libha/core/base/bmc.hpp"
 #include "libha/core/base/ids.hpp"
+#include "libha/core/base/local_formats.hpp"
 #include "libha/core/base/result.hpp"
 #include "libha/core/base/timing.hpp"
 #include "libha/core/model/balance.hpp"
@@ -44,7 +45,6 @@ inline constexpr std::size_t kMaxReportTargetBytes = 1024;  // a URL or a comman
 inline constexpr Duration kReportTimeoutMin = std::chrono::seconds{1};
 inline constexpr Duration kReportTimeoutMax = std::chrono::seconds{60};
 
-inline constexpr const char* kDefaultConfigFile = "/etc/wardom/wardom.toml";
 inline constexpr const char* kDefaultKeyFile = "/etc/wardom/key";
 inline constexpr std::uint16_t kDefaultBeatPort = 5415;
 inline constexpr std::uint16_t kDefaultBmcPort = 623;

@@ -471,10 +471,10 @@ class Reader {
     const auto* nova_host = read_nova_host(s, host);
     if (nova_host != nullptr) nova_hosts_.claim(s, nova_host, "nova_host", host.nova_host, user);
     s.strings("labels", [&](const toml::node& node, const std::string& label) {
-      if (!is_name(label, true))
+      if (!is_rule_name(label))
         s.report(node, "labels",
-                 "has " + in_quotes(label) + "; give 1 to 64 of A-Z a-z 0-9 . -, with a letter or "
-                     "digit first");
+                 "has " + in_quotes(label) + "; give 1 to 64 of A-Z a-z 0-9 . - _, with a letter "
+                     "or digit first");
       else if (host.labels.size() == kMaxRuleWords)
         s.report(node, "labels", "has more than " + std::to_string(kMaxRuleWords) + " labels");
       else

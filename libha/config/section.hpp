@@ -10,10 +10,12 @@
 #include <utility>
 #include <vector>
 
+#include "libha/base/input/text.hpp"
 #include "libha/config/config.hpp"
 #include "libha/config/toml_library.hpp"
 #include "libha/config/values.hpp"
 #include "libha/base/input/toml_source.hpp"
+#include "libha/core/base/ocf_boolean.hpp"
 
 namespace wardom::toml_text {
 
@@ -34,6 +36,31 @@ struct Document {
   std::optional<ConfigProblem> problem;
 };
 
+// "true" for a word such as yes; empty: it is no truth value.
+inline std::string truth_spelling(std::string_view word) {
+  const auto truth = ocf_boolean(input::lower_case(word));
+  return !truth ? "" : *truth ? "true" : "false";
+}
+
+// For a line such as `pinned = yes`; empty: it is not of that form.
+inline std::string respelled(std::string_view text, unsigned line) {
+  for (; line > 1 && text.find('\n') != std::string_view::npos; --line)
+    text.remove_prefix(text.find('\n') + 1);
+  text = text.substr(0, text.find_first_of("#\n"));
+  const auto equals = text.find('=');
+  if (equals == std::string_view::npos) return {};
+  const auto key = input::trim(text.substr(0, equals));
+  const auto word = input::trim(text.substr(equals + 1));
+  if (key.empty() || word.empty() || word == "true" || word == "false" ||
+      word.find_first_of("\"'[]{}=\\ ") != std::string_view::npos ||
+      word.find_first_not_of("0123456789") == std::string_view::npos)
+    return {};
+  const auto truth = truth_spelling(word);
+  const auto quoted = "\"" + input::printable(word) + "\"";
+  return "write " + input::printable(key) + " = " +
+         (truth.empty() ? quoted : truth + ", or " + quoted + " if it is a text");
+}
+
 // `advice` ends the message of a syntax error.
 inline Document parse_document(std::string_view bytes, const char* advice) {
   const auto source = input::toml_source(bytes);
@@ -43,8 +70,11 @@ inline Document parse_document(std::string_view bytes, const char* advice) {
   if (parsed) return {std::move(parsed).table(), std::nullopt};
   const auto place = place_of(parsed.error().source());
   const auto what = input::printable(parsed.error().description());
+  const auto spelling = respelled(source.text, place.line);
   return {{},
-          ConfigProblem{place.line, place.column, "", "this is not TOML: " + what + "; " + advice}};
+          ConfigProblem{place.line, place.column, "",
+                        "this is not TOML: " + what + "; " +
+                            (spelling.empty() ? advice : spelling)}};
 }
 
 inline const char* type_name(const toml::node& node) {
@@ -236,7 +266,11 @@ class Section {
     if (node == nullptr) return false;
     const auto* list = node->as_array();
     if (list == nullptr) {
-      report(*node, key, std::string("is ") + type_name(*node) + "; give a list of strings");
+      const auto* one = node->as_string();
+      report(*node, key,
+             std::string("is ") + type_name(*node) + "; give a list of strings" +
+                 (one == nullptr ? ""
+                                 : std::string(": ") + key + " = [" + in_quotes(one->get()) + "]"));
       return false;
     }
     for (const auto& item : *list)
@@ -259,7 +293,10 @@ class Section {
     const auto* node = get(key);
     if (node == nullptr) return std::nullopt;
     if (const auto* value = node->as_boolean()) return value->get();
-    report(*node, key, std::string("is ") + type_name(*node) + "; give true or false");
+    const auto truth = truth_spelling(node->value_or(std::string()));
+    report(*node, key,
+           std::string("is ") + type_name(*node) + "; give true or false" +
+               (truth.empty() ? "" : std::string(": ") + key + " = " + truth));
     return std::nullopt;
   }
 

@@ -137,6 +137,11 @@ bool is_name(std::string_view text, bool upper_and_dot) {
   });
 }
 
+bool is_rule_name(std::string word) {
+  std::ranges::replace(word, '_', '-');
+  return is_name(word, true);
+}
+
 std::optional<std::string> nearest(std::string_view word, const std::vector<std::string>& known) {
   // A third of the word may be wrong, but at least one letter and at most three.
   constexpr std::size_t kMostEdits = 3;

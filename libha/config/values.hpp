@@ -31,6 +31,8 @@ std::optional<HostPort> parse_host_port(std::string_view text);
 
 // 1..64 characters that start with a letter or digit. `upper_and_dot`: as in host names.
 bool is_name(std::string_view text, bool upper_and_dot);
+// Of a group or label: as a host name, but with underscores too.
+bool is_rule_name(std::string word);
 
 // It begins with http:// or https:// and a host, and is printable ASCII of a bounded length.
 bool is_http_url(std::string_view text);

@@ -33,6 +33,7 @@
 #include "libha/features/health/history_requests.hpp"
 #include "libha/features/hosts/host_requests.hpp"
 #include "libha/features/hosts/key_requests.hpp"
+#include "libha/features/hosts/operation_board.hpp"
 #include "libha/features/hosts/power_down.hpp"
 #include "libha/features/hosts/quorum_requests.hpp"
 #include "libha/features/hosts/update_watch.hpp"
@@ -301,6 +302,7 @@ constexpr auto kCommands = std::to_array<Command>({
     row<api::FenceHost, &HostRequests::fence>(kRoot, kChanges),
     row<api::SwitchPower, switch_power>(kAdmin, kChanges),
     row<api::ChangeMaintenance, &HostRequests::maintain>(kOperator, kChanges),
+    between_hosts(row<api::ReportOperation, &OperationBoard::take>(kRoot, kInforms)),
     between_hosts(row<api::TellUpdateNews, &UpdateWatch::take>(kRoot, kInforms)),
 
     // Health.

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "libha/adapters/cluster/nodes/node_map.hpp"
+#include "libha/api/operations.hpp"
 #include "libha/config/config.hpp"
 #include "libha/features/problems/catalogue/speaker.hpp"
 #include "libha/runtime/loop.hpp"
@@ -41,6 +42,7 @@ class Names {
   mutable std::optional<std::vector<std::string>> names_like_hosts_;
 };
 
+class Foresight;
 class HealthIntake;
 class HostReports;
 class Overview;
@@ -69,6 +71,8 @@ struct StatusContext : Sight {
   std::map<HostId, std::vector<std::string>> unplaced{};  // Foresight
   std::optional<unsigned> tolerated{};                    // Foresight
   std::map<std::string, std::size_t> reports_waiting{};   // by [[report]]
+  const Foresight* foresight{nullptr};                    // nullptr: nothing is planned ahead
+  std::vector<api::Operation> operations{};               // the commands that run
 };
 
 }  // namespace wardom::daemon

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string>
 
+#include "libha/core/base/fourth_level.hpp"
+#include "libha/core/base/third_level.hpp"
 #include "libha/core/base/utf8.hpp"
 
 namespace wardom::wire {
@@ -14,13 +16,19 @@ void shorten(std::string& text, std::size_t limit = kMaxProblemTextBytes) {
 
 constexpr std::size_t kMaxProblemIdBytes = 64;
 
+std::size_t name_bytes(const std::string& name) { return sizeof(std::uint16_t) + name.size(); }
+
 // What a problem takes of kMaxReportedTextBytes.
-std::size_t text_bytes(const ShownProblem& problem, bool with_ids) {
+std::size_t text_bytes(const ShownProblem& problem, const HostReport& report) {
   constexpr std::size_t kIdentityBytes = 13;  // beside its texts
   auto bytes = problem.what.size() + problem.where.size() + problem.remedy.size();
-  if (!with_ids) return bytes;
+  if (!report.with_ids) return bytes;
+  if (report.with_commands) {
+    bytes += sizeof(std::uint16_t);
+    for (const auto& one : problem.commands) bytes += name_bytes(one.command) + name_bytes(one.on);
+  }
   for (const auto* names : {&problem.hosts, &problem.guests})
-    for (const auto& name : *names) bytes += sizeof(std::uint16_t) + name.size();
+    for (const auto& name : *names) bytes += name_bytes(name);
   return bytes + kIdentityBytes + problem.id.size() + problem.check.size();
 }
 
@@ -47,6 +55,30 @@ void read_identity(Reader& in, ShownProblem& problem) {
     for (auto& name : *names) name = in.text16(kMaxProblemTextBytes);
   }
   problem.more_guests = in.u32();
+}
+
+void write_commands(Writer& out, const ShownProblem& problem) {
+  out.u16(static_cast<std::uint16_t>(problem.commands.size()));
+  for (const auto& one : problem.commands) {
+    out.text16(one.command);
+    out.text16(one.on);
+  }
+}
+
+void read_commands(Reader& in, ShownProblem& problem) {
+  problem.commands.resize(in.count16(kMaxRemedyCommands, 2 * sizeof(std::uint16_t)));
+  for (auto& one : problem.commands) {
+    one.command = in.text16(kMaxProblemTextBytes);
+    one.on = in.text16(kMaxProblemTextBytes);
+  }
+}
+
+// A part of a command, or of a list of them, may do harm.
+bool commands_fit(const ShownProblem& problem) {
+  return problem.commands.size() <= kMaxRemedyCommands &&
+         std::ranges::all_of(problem.commands, [](const RemedyCommand& one) {
+           return std::max(one.command.size(), one.on.size()) <= kMaxProblemTextBytes;
+         });
 }
 
 void write_tls_report(Writer& out, const TlsReport& tls) {
@@ -86,14 +118,22 @@ void fit(HostReport& report) {
   std::size_t kept = 0;
   for (auto& problem : report.problems) {
     for (auto* text : {&problem.what, &problem.where, &problem.remedy}) shorten(*text);
+    const auto named = std::min(problem.guests.size(), kMaxNamedSubjects);
+    problem.more_guests += static_cast<std::uint32_t>(problem.guests.size() - named);
+    problem.guests.resize(named);
     for (auto& name : problem.guests) shorten(name);
-    bytes += text_bytes(problem, report.with_ids);
+    if (!report.with_commands || !commands_fit(problem)) problem.commands.clear();
+    bytes += text_bytes(problem, report);
     if (bytes <= kMaxReportedTextBytes && kept < kMaxReportedProblems)
       ++kept;
     else if (problem.scope == ProblemScope::host && !problem.is_note())
       ++report.omitted;
   }
   report.problems.resize(kept);
+  std::erase_if(report.unprotected, [&](const std::string& name) {
+    return name.size() > kMaxProblemTextBytes ||
+           (bytes += name_bytes(name)) > kMaxReportedTextBytes;
+  });
   report.guests.resize(std::min(report.guests.size(), kMaxReportedGuests));
   report.observations.resize(std::min(report.observations.size(), kMaxObservations));
   if (report.tls.certificates) shorten(report.tls.certificates->fault, kMaxTlsFaultBytes);
@@ -112,6 +152,7 @@ Bytes encode_host_report(const HostReport& report) {
     out.flag(problem.is_note());
     out.flag(problem.scope == ProblemScope::domain);
     if (report.with_ids) write_identity(out, problem);
+    if (report.with_commands) write_commands(out, problem);
   }
   out.u32(report.omitted);
   out.u16(static_cast<std::uint16_t>(report.guests.size()));
@@ -127,15 +168,20 @@ Bytes encode_host_report(const HostReport& report) {
   }
   write_tls_report(out, report.tls);
   write_health_summary(out, report.health);
+  if (report.with_commands) {
+    out.u16(static_cast<std::uint16_t>(report.unprotected.size()));
+    for (const auto& name : report.unprotected) out.text16(name);
+  }
   return out.take();
 }
 
-HostReport read_host_report(Reader& in, bool with_ids) {
+HostReport read_host_report(Reader& in, Level first_level) {
   constexpr std::size_t kLeastProblemBytes = 8;
   constexpr std::size_t kGuestBytes = 25;
   constexpr std::size_t kObservationBytes = 3;
   HostReport report;
-  report.with_ids = with_ids;
+  report.with_ids = first_level >= kThirdLevel;
+  report.with_commands = first_level >= kFourthLevel;
   report.from = HostId{in.u16()};
   report.run = in.u64();
   report.sequence = in.u64();
@@ -147,10 +193,10 @@ HostReport read_host_report(Reader& in, bool with_ids) {
     problem.remedy = in.text16(kMaxProblemTextBytes);
     problem.severity = in.flag() ? ProblemSeverity::note : ProblemSeverity::warning;
     problem.scope = in.flag() ? ProblemScope::domain : ProblemScope::host;
-    if (with_ids) read_identity(in, problem);
-    bytes += text_bytes(problem, with_ids);
+    if (report.with_ids) read_identity(in, problem);
+    if (report.with_commands) read_commands(in, problem);
+    bytes += text_bytes(problem, report);
   }
-  if (bytes > kMaxReportedTextBytes) in.fail();
   report.omitted = in.u32();
   report.guests.resize(in.count16(kMaxReportedGuests, kGuestBytes));
   for (auto& guest : report.guests) {
@@ -165,6 +211,13 @@ HostReport read_host_report(Reader& in, bool with_ids) {
   }
   report.tls = read_tls_report(in);
   report.health = read_health_summary(in);
+  if (report.with_commands)
+    report.unprotected.resize(in.count16(kMaxReportedTextBytes, sizeof(std::uint16_t)));
+  for (auto& name : report.unprotected) {
+    name = in.text16(kMaxProblemTextBytes);
+    bytes += name_bytes(name);
+  }
+  if (bytes > kMaxReportedTextBytes) in.fail();
   return report;
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "libha/core/base/ids.hpp"
+#include "libha/core/base/level.hpp"
 #include "libha/wire/bytes.hpp"
 #include "libha/wire/health_summary.hpp"
 #include "libha/wire/shown_problem.hpp"
@@ -59,6 +60,10 @@ struct HostReport {
   TlsReport tls{};
   HealthSummary health{};
   bool with_ids{false};  // format level 3: its problems have more than their words
+  // Format level 4: they have their commands too, and the running guests that are not protected
+  // are named. Those share kMaxReportedTextBytes with the problems.
+  bool with_commands{false};
+  std::vector<std::string> unprotected{};
   friend bool operator==(const HostReport&, const HostReport&) = default;
 };
 
@@ -66,6 +71,6 @@ struct HostReport {
 void fit(HostReport& report);
 // Of a report within the limits.
 Bytes encode_host_report(const HostReport& report);
-HostReport read_host_report(Reader& in, bool with_ids);
+HostReport read_host_report(Reader& in, Level first_level);
 
 }  // namespace wardom::wire

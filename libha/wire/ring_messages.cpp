@@ -164,6 +164,7 @@ Bytes body(const core::BalanceAdvice& advice) {
 MessageKind kind_of(const core::HostDemand&) { return kHostDemandKind; }
 MessageKind kind_of(const core::BalanceAdvice&) { return kBalanceAdviceKind; }
 MessageKind kind_of(const HostReport& report) {
+  if (report.with_commands) return kHostReportWithCommandsKind;
   return report.with_ids ? kHostReportWithIdsKind : kHostReportKind;
 }
 MessageKind kind_of(const core::PleaseAssign& please) {
@@ -352,8 +353,10 @@ Result<RingMessage> decode_ring_message(const Key& key, View sealed) {
     message = read_please(in);
   else if (opened.value().kind == kPleaseMigrateKind)
     message = read_please_migrate(in);
-  else if (opened.value().kind == kHostReportKind || opened.value().kind == kHostReportWithIdsKind)
-    message = read_host_report(in, opened.value().kind == kHostReportWithIdsKind);
+  else if (opened.value().kind == kHostReportKind ||
+           opened.value().kind == kHostReportWithIdsKind ||
+           opened.value().kind == kHostReportWithCommandsKind)
+    message = read_host_report(in, first_level_of_kind(opened.value().kind));
   else if (opened.value().kind == kHostDemandKind)
     message = read_host_demand(in);
   else if (opened.value().kind == kBalanceAdviceKind)

@@ -41,6 +41,7 @@ inline constexpr MessageKind kHostReportWithIdsKind{34};
 inline constexpr MessageKind kThirdOperatorAskKind{35};
 // From format level 4 on: an OperatorAsk that names tagged settings.
 inline constexpr MessageKind kFourthOperatorAskKind{36};
+inline constexpr MessageKind kHostReportWithCommandsKind{37};
 inline constexpr std::size_t kMaxStepNameBytes = 32;
 inline constexpr std::size_t kMaxStepTextBytes = 500;
 inline constexpr std::size_t kMaxAnswerBytes = 500;

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "libha/core/model/problem.hpp"
+
 namespace wardom::wire {
 
 // The worst first. While a critical one lasts, guests are down or would not be recovered.
@@ -20,6 +22,10 @@ enum class ProblemScope : std::uint8_t {
 
 inline constexpr std::size_t kMaxNamedSubjects = 8;
 
+inline constexpr std::size_t kMaxRemedyCommands = 16;
+
+using core::RemedyCommand;
+
 struct ShownProblem {
   std::string what{};
   std::string where{};
@@ -32,6 +38,10 @@ struct ShownProblem {
   std::vector<std::string> hosts{};
   std::vector<std::string> guests{};
   std::uint32_t more_guests{0};  // beyond kMaxNamedSubjects
+  // In this order they end the problem. From format level 4 on.
+  std::vector<RemedyCommand> commands{};
+  // The id of the operation that has caused it. Each host finds that by itself.
+  std::string operation{};
 
   [[nodiscard]] bool is_note() const { return severity == ProblemSeverity::note; }
   friend bool operator==(const ShownProblem&, const ShownProblem&) = default;

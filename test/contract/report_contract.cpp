@@ -132,6 +132,29 @@ TEST_CASE("a_host_that_cannot_reach_the_sink_has_a_peer_bring_its_reports_once")
   CHECK(receiver.requests().size() == 4);
 }
 
+TEST_CASE("a_command_that_hangs_has_a_peer_bring_its_report") {
+  const Folder folder;
+  const auto mail = [](const std::string& command) {
+    ReportSink sink;
+    sink.name = "mail";
+    sink.kind = ReportSink::Kind::command;
+    sink.timeout = std::chrono::seconds{1};
+    sink.command = command;
+    return sink;
+  };
+  const auto letter = folder.path / "letter";
+  Ring ring;
+  Reporter cut({mail("sleep 1000")}, folder.path / "1", ring.hands(1));
+  Reporter reaches({mail("cat > " + letter.native())}, folder.path / "2", ring.hands(2));
+  ring.join(1, cut);
+  ring.join(2, reaches);
+  const Silence silence{ring};
+  for (auto* one : {&cut, &reaches}) one->on_ring({HostId{1}, HostId{2}});
+  cut.add(report_of(1));
+  REQUIRE(eventually([&] { return cut.views()[0].delivered == 1; }));
+  CHECK_FALSE(text_of(letter.native()).empty());
+}
+
 TEST_CASE("masakari_is_notified_with_a_new_token_where_the_old_one_is_over") {
   const Folder folder;
   const HttpSink receiver(folder.path);

@@ -142,6 +142,11 @@ void seed_ring_messages() {
                            .guests = {"g1"}, .more_guests = 2};
   message("host-report-with-ids",
           HostReport{.from = HostId{1}, .problems = {named}, .with_ids = true});
+  auto with_command = named;
+  with_command.commands = {{"wardomctl arm", "n1"}};
+  message("host-report-with-commands",
+          HostReport{.from = HostId{1}, .problems = {with_command}, .with_ids = true,
+                     .with_commands = true, .unprotected = {"u1"}});
   message("report-ask", ReportAsk{HostId{1}, HostId{2}, Ticket{3}, "pager", "{}"});
   message("report-answer", ReportAnswer{HostId{2}, HostId{1}, Ticket{3}, false, "why"});
 }

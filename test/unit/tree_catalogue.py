@@ -5,6 +5,7 @@ tree_catalogue.py WARDOMCTL
 
 from __future__ import annotations
 
+import itertools
 import re
 import shlex
 import subprocess
@@ -22,12 +23,16 @@ SOURCES = {path: path.read_text() for folder in ("libha", "agents", "fencing", "
 USE = re.compile(r'"([a-z/-]+)"_problem')
 ARGUMENT = re.compile(r"{(\w+)}")
 COMMAND = re.compile(r"`(wardomctl\b[^`]*)`")
-SUBJECTS = {"host", "guest", "domain", "self", "parts"}
-CHOICES = {"severity": {"critical", "warning", "note"}, "scope": {"host", "domain", "viewpoint"}}
+PLACEHOLDER = re.compile(r"\b[A-Z]{3,}\b(?<!CONT)|[<…]")
+SUBJECTS = {"host", "guest", "guests", "domain", "self", "parts", "no_parts"}
+CHOICES = {"severity": {"critical", "warning", "note"}, "scope": {"host", "domain", "viewpoint"},
+           "caused_by": {"downtime", "restart", "reconfiguration"}}
 # Files that give arguments to a problem whose id another file has chosen.
 COMPLETED_BY = {"host-unknown": "host_problems.cpp", "keeper-trouble": "problems.cpp",
-                "watchdog-unmeasured": "problems.cpp", "unidentified": "problems.cpp"}
+                "watchdog-unmeasured": "problems.cpp", "unidentified": "problems.cpp",
+                "libvirt-silent": "problems.cpp", "hook-not-called": "problems.cpp"}
 SENTENCES = ("what", "where", "remedy")
+EXPLANATION = ("meaning", "consequence", "advice")
 
 
 def cases():
@@ -36,6 +41,22 @@ def cases():
         yield name, {key: value for key, value in entry.items() if not isinstance(value, dict)}
         yield from ((f"{name}/{case}", changes) for case, changes in entry.items()
                     if isinstance(changes, dict))
+
+
+def spellings(pattern):
+    """The text with and without its optional parts, and with n1 for each argument."""
+    filled = ARGUMENT.sub("n1", pattern.replace("{kind}", "apart"))
+    for kept in ("", r"\1"):
+        yield re.sub(r"{\?([^{}]*)}", kept, filled)
+
+
+def commands_of(remedy):
+    """Those that end the problem, and any other."""
+    for start in re.finditer(r"{\$ ", remedy):
+        depths = itertools.accumulate((c == "{") - (c == "}") for c in remedy[start.start():])
+        length = list(depths).index(0)
+        yield remedy[start.end():start.start() + length].split(" @")[0]
+    yield from re.findall(r"`([^`]*)`", remedy)
 
 
 def parse(command):
@@ -76,9 +97,10 @@ class Catalogue(unittest.TestCase):
         checks = re.findall(r'\(\s*"(\w+)"', SOURCES[ROOT / "libha/admin/doctor/examination.cpp"])
         for name, wording in cases():
             with self.subTest(name):
-                required = set() if "/" in name else {"what", "remedy", "more", "page"}
+                required = set() if "/" in name else {"what", "remedy", "page", *EXPLANATION}
                 self.assertLessEqual(required, wording.keys())
-                optional = {*SENTENCES, *CHOICES, "check", *(["each_host"] if required else [])}
+                optional = {*SENTENCES, *CHOICES, "check",
+                            *(["each_host", "explains_downtime"] if required else [])}
                 self.assertLessEqual(wording.keys(), required | optional)
                 for key in CHOICES.keys() & wording.keys():
                     self.assertIn(wording[key], CHOICES[key])
@@ -99,12 +121,19 @@ class PrintedCommands(unittest.TestCase):
 
     def test_each_command_of_the_catalogue_parses_as_printed(self):
         for name, wording in cases():
-            advice = f"{wording.get('remedy', '')} {wording.get('more', '')}"
-            for pattern in COMMAND.findall(advice):
-                filled = ARGUMENT.sub("n1", pattern)
-                for command in {re.sub(r"{\?(.*?)}", kept, filled) for kept in ("", r"\1")}:
-                    with self.subTest(name=name, command=command):
+            explanation = " ".join(wording.get(key, "") for key in EXPLANATION)
+            patterns = [*commands_of(wording.get("remedy", "")), *COMMAND.findall(explanation)]
+            for command in {one for pattern in patterns for one in spellings(pattern)}:
+                with self.subTest(name=name, command=command):
+                    self.assertTrue(shlex.split(command))
+                    if command.startswith("wardomctl "):
                         self.assertEqual(parse(command).stderr, "")
+
+    def test_no_remedy_leaves_a_placeholder_to_the_reader(self):
+        for name, wording in cases():
+            for command in commands_of(wording.get("remedy", "")):
+                with self.subTest(name):
+                    self.assertNotRegex(command, PLACEHOLDER)
 
     def test_every_other_message_names_only_commands_and_flags_that_exist(self):
         commands = {command: path for path, source in SOURCES.items()

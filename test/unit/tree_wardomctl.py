@@ -463,7 +463,8 @@ class Usage(unittest.TestCase):
             self.assertEqual(helped.stdout, run([*words, "--help"], "/nonexistent").stdout)
 
     def test_explain(self):
-        self.assertIn("watchdog resets", run(["explain", "[no-lease]"], "/nonexistent").stdout)
+        self.assertRegex(run(["explain", "[no-lease]"], "/nonexistent").stdout,
+                         r"(?s)\ANo watchdog.*\nWhat follows: .*\nWhat to do: Add")
         every = json.loads(run(["explain", "--json"], "/nonexistent").stdout)
         self.assertIn(json.loads(run(["explain", "no-lease", "--json"], "/nonexistent").stdout), every)
         unknown = run(["explain", "no-leese"], "/nonexistent")

@@ -3,6 +3,7 @@ add_executable(unit-views features/status/catalogue_test.cpp
                features/status/views_status.cpp features/status/views_pacemaker.cpp
                features/status/views_metrics.cpp features/status/views_placement.cpp
                features/status/views_overview.cpp features/migration/migration_targets_test.cpp
+               features/status/views_down_guests.cpp
                features/status/views_flapping.cpp features/timeline/history_test.cpp
                features/api_commands_test.cpp features/api_roles_test.cpp
                features/guests/hook_requests_test.cpp features/guests/copy_search_test.cpp

@@ -123,7 +123,7 @@ std::vector<Row> guest_rows(Partial<LiveDomain> domain) {
     rows.push_back(
         {{{guest[&DomainGuest::name].text()},
           {guest[&DomainGuest::owner].text()},
-          state_cell(guest[&DomainGuest::state].text()),
+          guest_state_cell(guest),
           {guest[&DomainGuest::vcpus].text(), Colour::none, true},
           {memory_text(guest[&DomainGuest::memory_mib].value()), Colour::none, true},
           migration == migrations.end()
@@ -181,10 +181,10 @@ Picture draw(Partial<LiveDomain> domain, std::int64_t now_ms, const Choice& choi
   const auto shows = [&](Page page) { return choice.page == Page::all || choice.page == page; };
   if (shows(Page::problems)) add_problems(picture.body, domain, choice, columns);
   if (shows(Page::hosts))
-    add_table(
-        picture.body,
-        {"HOST", "STATE", "MGMT", "STORAGE", "DISK", "POWER", "HEALTH", "CPU", "MEM", "GUESTS"},
-        host_rows(domain), choice);
+    add_table(picture.body,
+              {"HOST", "STATE", "MGMT", "STORAGE", "DISK BEAT", "POWER", "HEALTH", "CPU", "MEM",
+               "GUESTS"},
+              host_rows(domain), choice);
   if (shows(Page::guests))
     add_table(picture.body, {"GUEST", "HOST", "STATE", "VCPUS", "MEMORY", "MIGRATING"},
               guest_rows(domain), choice);

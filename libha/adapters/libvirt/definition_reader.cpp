@@ -117,7 +117,7 @@ std::optional<std::string> DefinitionReader::read_xml(virDomainPtr domain, Purpo
     followed.findings.push_back(
         {"libvirt's autostart is on: should the guest be recovered elsewhere and then unprotected, "
          "this host would start a second copy when it boots",
-         "`virsh autostart --disable`; Wardom starts a protected guest after a boot", true});
+         "", true, true});
   const auto revision = core::revision_of(followed.xml);
   const std::lock_guard lock(mutex_);
   findings_.erase(guest);

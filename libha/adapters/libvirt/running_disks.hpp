@@ -13,7 +13,8 @@ namespace wardom::libvirt {
 struct Finding {
   std::string what;
   std::string remedy;
-  bool note{false};  // nothing is at risk
+  bool note{false};          // nothing is at risk
+  bool is_autostart{false};  // which has its remedy in the catalogue of problems
 };
 
 // A guest as it was last seen running.

@@ -37,6 +37,8 @@ CheckResult judge_links(const Setup& setup, const OwnLinks& own, const DaemonVie
                    result);
   for (const auto& host : daemon.hosts) {
     if ((host.mgmt && host.storage) || status_names_link_of(daemon, host.name)) continue;
+    // The check `domain` names a dead host, with its remedy.
+    if (host.state == api::HostState::dead) continue;
     const std::string where = host.mgmt ? "the storage" : host.storage ? "the mgmt" : "either";
     result.warn(host.name,
                 "is not heard on " + where + " network; its state is " + api::word_of(host.state),

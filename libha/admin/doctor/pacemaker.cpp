@@ -91,7 +91,8 @@ void judge_quorum_policy(const CibFacts& cib, CheckResult& result) {
 CheckResult judge_cib(const CibFacts& cib, seconds proof, bool is_quorum_device) {
   if (cib.devices.empty() && cib.guests.empty())
     return skipped("Pacemaker has no fence_wardom device and no Guest resource");
-  if (proof.count() == 0) return skipped("D + L_late is not known without the state volume");
+  if (proof.count() == 0)
+    return skipped("the time of the slowest proof is not known without the state volume");
   CheckResult result{"the timeouts of " + counted(cib.devices.size(), "fence device") + " and " +
                      counted(cib.guests.size(), "guest") +
                      " exceed D + L_late = " + seconds_text(proof)};

@@ -113,7 +113,8 @@ CheckResult judge_ring(const RingFacts& ring, std::size_t hosts) {
                 "put the domain's corosync.conf on this host, and restart corosync");
   if (!absent.empty())
     result.fail(listed(absent), "not in corosync's ring",
-                "start corosync there; if it runs, see `corosync-cfgtool -s` for its links");
+                "if that host is down, bring it up. Otherwise start corosync there; if it runs, "
+                "see `corosync-cfgtool -s` for its links");
   if (ring.quorate != true)
     result.fail("", ring.quorate ? "corosync has no quorum" : "corosync does not tell its quorum",
                 "see `corosync-quorumtool -s` and `wardomctl quorum status`");

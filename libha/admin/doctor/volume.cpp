@@ -5,8 +5,8 @@ namespace wardom::doctor {
 
 CheckResult judge_volume(const Setup& setup, const VolumeFacts& facts) {
   const auto path = setup.config.volume.path.string();
-  CheckResult result{path + " is readable; D + L_late is " + std::to_string(facts.slowest_proof_s) +
-                     " s"};
+  CheckResult result{path + " is readable; the slowest proof of a death takes " +
+                     std::to_string(facts.slowest_proof_s) + " s"};
   if (!facts.error.message.empty()) {
     result.findings.push_back(failure_from(
         facts.error, "check this host's path to the storage, and volume.path in wardom.toml"));

@@ -62,6 +62,7 @@ class Addition {
 
   Outcome<void> run() {
     BOOST_OUTCOME_TRY(check_guests());  // the question may have been open for long
+    ctl::report_host(host_.name);
     tell("1/5 giving all hosts the new wardom.toml");
     BOOST_OUTCOME_TRY(domain_.push(text_, false));
     if (succession_.before_start) {

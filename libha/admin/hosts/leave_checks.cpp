@@ -65,7 +65,7 @@ Outcome<std::vector<std::string>> unprotected_guests(const HostConfig& host) {
 }
 
 const char* what_guests_notice(bool restart) {
-  return restart ? "Guests that cannot migrate are restarted." : "Guests keep running.";
+  return restart ? "Guests that cannot migrate are restarted." : "Protected guests keep running.";
 }
 
 }  // namespace wardom::host_admin

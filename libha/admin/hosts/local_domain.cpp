@@ -22,7 +22,10 @@ constexpr std::chrono::hours kPushTimeout{12};
 
 }  // namespace
 
-void tell(const std::string& line) { std::cerr << printable(line) << "\n"; }
+void tell(const std::string& line) {
+  std::cerr << printable(line) << "\n";
+  ctl::report_step(line);
+}
 
 Outcome<void> await(Duration timeout, const std::function<Outcome<std::string>()>& obstacle) {
   for (const auto until = std::chrono::steady_clock::now() + timeout;;
@@ -207,7 +210,8 @@ Outcome<void> LocalDomain::check_room(const HostConfig& host, const std::string&
   for (const auto& guest : foreseen.guests)
     if (!guest.to)
       return stop(kRefused, "guest " + guest.name + " of " + host.name +
-                                " would find no other host: " + guest.why + "; make room, or " +
+                                " would find no other host: " + guest.why + "; " +
+                                (guest.do_.empty() ? "make room" : guest.do_) + "; or " +
                                 other_remedy);
   return success();
 }

@@ -20,6 +20,7 @@
 #include "libha/config/config.hpp"
 #include "libha/control/client/call.hpp"
 #include "libha/control/client/client.hpp"
+#include "libha/control/client/operation.hpp"
 
 namespace wardom::host_admin {
 
@@ -35,7 +36,7 @@ struct CommonOptions {
   std::vector<std::string> skip{};  // hosts of other domains that a push leaves out
 };
 
-// A line of progress, on standard error.
+// A line of progress, on standard error and for `status` on all hosts.
 void tell(const std::string& line);
 
 // Polls until `obstacle` is empty or an error. After `timeout` the last obstacle is the error.
@@ -126,7 +127,7 @@ class LocalDomain {
   Outcome<void> stand_by(const HostConfig& host, Duration timeout);
   // Error: a guest of that host would find no other.
   [[nodiscard]] static Outcome<void> check_room(
-      const HostConfig& host, const std::string& other_remedy = "stop guests meanwhile");
+      const HostConfig& host, const std::string& other_remedy = "stop that guest meanwhile");
 
  private:
   [[nodiscard]] static Outcome<Json> ask(boost::json::object request, Duration within);

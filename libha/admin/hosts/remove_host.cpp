@@ -1,5 +1,7 @@
 #include <algorithm>
 #include <boost/outcome/try.hpp>
+#include <optional>
+#include <sstream>
 #include <utility>
 
 #include "libha/admin/hosts/host_rules.hpp"
@@ -63,6 +65,7 @@ class Removal {
   }
 
   Outcome<void> run(bool restart, const std::function<Outcome<void>()>& before_ring = {}) {
+    ctl::report_host(host_.name);
     tell(step(1) + "migrating the guests of " + host_.name + " away");
     if (runs_) {
       BOOST_OUTCOME_TRY(empty(restart));
@@ -120,19 +123,29 @@ class Removal {
   // controller then creates the node again at the next change of the ring.
   Outcome<void> remove_pacemaker_node() {
     constexpr Duration kForgottenWithin = std::chrono::minutes{1};
+    // An interrupted run may have taken the node's name out of corosync.conf. The CIB may have the
+    // node although the controller does not list it.
+    BOOST_OUTCOME_TRY(auto listed, listed_node_name());
     return await(kForgottenWithin, [&]() -> Outcome<std::string> {
-      const auto& self = domain_.self();
-      BOOST_OUTCOME_TRY(domain_.run(self, {"crm_node", "--force", "--remove", node_name_}));
-      BOOST_OUTCOME_TRY(const auto nodes, domain_.run(self, {"crm_node", "--list"}));
-      const auto start = "\n" + std::to_string(host_.id.value) + " ";  // of "2 n2 lost"
-      const auto at = ("\n" + nodes).find(start);
-      if (at == std::string::npos) return std::string();
-      // An interrupted run may have taken the node's name out of corosync.conf.
-      const auto rest = nodes.substr(at + start.size() - 1);
-      if (auto name = rest.substr(0, rest.find_first_of(" \n")); !name.empty())
-        node_name_ = std::move(name);
-      return "Pacemaker still has the node " + node_name_ + "; see `crm_node --list`";
+      const auto name = listed && !listed->empty() ? *listed : node_name_;
+      BOOST_OUTCOME_TRY(domain_.run(domain_.self(), {"crm_node", "--force", "--remove", name}));
+      BOOST_OUTCOME_TRY(listed, listed_node_name());
+      return listed ? "Pacemaker still has the node " + name + "; see `crm_node --list`" : "";
     });
+  }
+
+  // nullopt: Pacemaker's controller has no node with the host's id. Its lines are as "2 n2 lost".
+  Outcome<std::optional<std::string>> listed_node_name() {
+    BOOST_OUTCOME_TRY(const auto nodes, domain_.run(domain_.self(), {"crm_node", "--list"}));
+    std::istringstream lines(nodes);
+    for (std::string line; std::getline(lines, line);) {
+      std::istringstream words(line);
+      std::string id;
+      std::string name;
+      std::getline(std::getline(words, id, ' '), name, ' ');
+      if (id == std::to_string(host_.id.value)) return std::optional(name);
+    }
+    return std::optional<std::string>();
   }
 
   // Only a running guest can migrate, and nobody takes over from a host that has left.

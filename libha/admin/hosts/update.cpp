@@ -38,6 +38,7 @@ class Update {
 
   Outcome<void> run() {
     record_.error.clear();
+    if (!record_.by.empty()) ctl::report_asker(record_.by);
     BOOST_OUTCOME_TRY(bystanders_.note());
     for (auto& host : record_.hosts) {
       if (host.stage == UpdateStage::done) {
@@ -45,6 +46,7 @@ class Update {
         continue;
       }
       news_.tell_turn(host);
+      ctl::report_host(host.name);
       auto updated = update(host);
       if (!updated) {
         record_.error = "host " + host.name + ": " + updated.error().message;
@@ -346,11 +348,13 @@ class Update {
     if (own) {
       BOOST_OUTCOME_TRY(or_failure(resume_update_at_boot(true)));
       news_.tell_own_reboot(timeout());
+      ctl::report_own_reboot(timeout());
     }
     // The connection may end before the command does.
     const auto ran = domain_.ssh().run(domain_.remote(host), {{"systemctl", "reboot"}});
     if (ran && ran.value().code != 0 && !ran.value().err.empty()) {
       static_cast<void>(resume_update_at_boot(false));
+      if (own) ctl::report_own_reboot({});
       return stop(kFailed, "`systemctl reboot` fails: " + remote::last_words(ran.value().err));
     }
     return success();

@@ -9,6 +9,7 @@
 #include "libha/admin/hosts/guests_in_place.hpp"
 #include "libha/admin/hosts/leave_checks.hpp"
 #include "libha/admin/hosts/update_news.hpp"
+#include "libha/base/text/table.hpp"
 
 namespace wardom::host_admin {
 namespace {
@@ -25,15 +26,9 @@ Outcome<std::vector<const HostConfig*>> chosen_hosts(const LocalDomain& domain,
   return hosts;
 }
 
-// A new update replaces this host's record, and the news on all hosts.
-Outcome<void> check_no_guest_is_forgotten(const api::Status& status, const HostConfig& self,
+// A new update replaces this host's record.
+Outcome<void> check_no_guest_is_forgotten(const api::Status& status,
                                           const std::vector<const HostConfig*>& hosts) {
-  const auto news = kept_news();
-  for (const auto& name : news.stopped)
-    if (news.origin != self.name && is_still_off(status, name))
-      return stop(kRefused, "an update that ran on " + news.origin + " has stopped " + name +
-                                " for the reboot of " + news.host +
-                                "; finish that update there, or start the guest");
   const auto last = load_update().value_or(UpdateRecord{});
   for (const auto& earlier : last.hosts) {
     if (std::ranges::count(hosts, earlier.name, &HostConfig::name) != 0) continue;
@@ -76,6 +71,7 @@ UpdateRecord take_up_record(const api::Status& status, const UpdateOptions& opti
   if (earlier.is_complete()) earlier = {};
   const UpdateJob& job = options;
   UpdateRecord record{job, std::chrono::ceil<std::chrono::seconds>(options.timeout).count()};
+  record.by = ctl::who();
   const bool same = is_update_recent() && earlier.command == record.command &&
                     earlier.reboot == record.reboot && earlier.condition == record.condition &&
                     earlier.reboot_if_needed == record.reboot_if_needed;
@@ -109,7 +105,7 @@ UpdateRecord take_up_record(const api::Status& status, const UpdateOptions& opti
 Outcome<void> plan_update(LocalDomain& domain, const UpdateOptions& options, UpdateRecord& record) {
   BOOST_OUTCOME_TRY(auto hosts, chosen_hosts(domain, options));
   BOOST_OUTCOME_TRY(const auto status, LocalDomain::status());
-  BOOST_OUTCOME_TRY(check_no_guest_is_forgotten(status, domain.self(), hosts));
+  BOOST_OUTCOME_TRY(check_no_guest_is_forgotten(status, hosts));
   record = take_up_record(status, options, hosts);
   std::erase_if(hosts, [&](const HostConfig* host) {
     return std::ranges::find(record.hosts, host->name, &HostUpdate::name)->stage !=
@@ -147,7 +143,13 @@ Outcome<void> check_can_leave(LocalDomain& domain, const UpdateJob& job, const H
 }
 
 Outcome<void> check_no_unprotected_guest(const UpdateJob& job, const HostConfig& host) {
-  if (!job.may_reboot() || job.stop_unprotected) return success();
+  if (!job.may_reboot()) return success();
+  if (job.stop_unprotected) {
+    if (const auto ended = unprotected_guests(host); ended && !ended.value().empty())
+      tell("warning: the reboot of " + host.name + " ends " + some_names(ended.value()) +
+           ", which Wardom does not protect and will not start again");
+    return success();
+  }
   // The command may just have restarted libvirt.
   constexpr Duration kAnswersWithin = std::chrono::minutes{1};
   Outcome<std::vector<std::string>> running = std::vector<std::string>{};
@@ -164,6 +166,43 @@ Outcome<void> check_no_unprotected_guest(const UpdateJob& job, const HostConfig&
   return stop(kRefused, "the reboot of " + host.name + " would end " + some_names(running.value()) +
                             ", which Wardom does not protect; protect them, or add " +
                             "--stop-unprotected");
+}
+
+std::string plan_text(const UpdateRecord& record) {
+  const auto status = LocalDomain::status();
+  std::vector<std::string> names;
+  std::string turns;
+  for (const auto& host : record.hosts) {
+    if (host.stage == UpdateStage::done) continue;
+    names.push_back(host.name);
+    std::vector<std::string> guests;
+    if (status)
+      for (const auto& guest : status.value().guests)
+        if (guest.owner == host.name && guest.state == api::GuestState::running)
+          guests.push_back(guest.name);
+    turns += "  " + host.name + ": " +
+             (host.stage != UpdateStage::waiting
+                  ? "goes on from the last update's stage \"" + mapping::word_of(host.stage) + "\""
+              : guests.empty() ? "runs no protected guest now"
+                               : "runs " + printable(some_names(guests)) + " now") +
+             "\n";
+  }
+  if (names.empty()) return "nothing to do: this update has been done on all these hosts\n";
+  std::string steps;
+  unsigned count = 0;
+  const auto step = [&](bool is_taken, const std::string& text) {
+    if (is_taken) steps += "  " + std::to_string(++count) + ". " + printable(text) + "\n";
+  };
+  step(!record.condition.empty(), "skip it if this exits with 1: " + record.condition);
+  step(!record.before.empty(), "run: " + record.before);
+  step(true, std::string("put it into maintenance, so that its guests leave. ") +
+                 what_guests_notice(record.restart));
+  step(!record.command.empty(), "run: " + record.command);
+  step(record.may_reboot(), record.reboot ? "reboot it" : "reboot it, if it needs that");
+  step(true, "check it, end its maintenance, and migrate its guests back");
+  step(!record.after.empty(), "run: " + record.after);
+  return joined(names) + " can be updated, one at a time; nothing was changed\n" + turns +
+         "On each:\n" + steps;
 }
 
 Outcome<std::string> risk_of_reboots(const UpdateJob& job) {

@@ -5,6 +5,7 @@
 #include "libha/admin/doctor/report.hpp"
 #include "libha/admin/remote/failure.hpp"
 #include "libha/admin/remote/request.hpp"
+#include "libha/api/trial_guest.hpp"
 #include "libha/base/input/text.hpp"
 
 namespace wardom::host_admin {
@@ -21,15 +22,16 @@ Outcome<std::string> working_trial_type(LocalDomain& domain, const HostConfig& h
 // it could count as an unprotected guest.
 Outcome<std::string> why_trial_fails(LocalDomain& domain, const HostConfig& host,
                                      const std::string& type) {
-  const auto xml = "<domain type='" + type +
-                   "'><name>wardom-trial</name><memory unit='MiB'>64</memory>"
-                   "<os><type>hvm</type></os></domain>";
-  constexpr const char* kScript =
+  const std::string name = api::kTrialGuest;
+  const auto xml = "<domain type='" + type + "'><name>" + name +
+                   "</name><memory unit='MiB'>64</memory><os><type>hvm</type></os></domain>";
+  const auto script =
       "export LIBVIRT_DEFAULT_URI=qemu:///system; virsh create --autodestroy /dev/stdin || exit; "
-      "virsh destroy wardom-trial 2>/dev/null || true";
+      "virsh destroy " +
+      name + " 2>/dev/null || true";
   BOOST_OUTCOME_TRY(const auto ran, or_failure(domain.ssh().run(
                                         domain.remote(host),
-                                        {{"sh", "-c", kScript}, xml, std::chrono::minutes{2}})));
+                                        {{"sh", "-c", script}, xml, std::chrono::minutes{2}})));
   return ran.code == 0 ? "" : "it cannot start a guest: " + remote::last_words(ran.err);
 }
 

@@ -66,10 +66,11 @@ struct UpdateRecord : UpdateJob {
   std::int64_t timeout_s{0};
   std::vector<HostUpdate> hosts{};
   std::string error{};  // at which it has stopped
+  std::string by{};
 
   [[nodiscard]] bool is_complete() const;
 };
-BOOST_DESCRIBE_STRUCT(UpdateRecord, (UpdateJob), (timeout_s, hosts, error))
+BOOST_DESCRIBE_STRUCT(UpdateRecord, (UpdateJob), (timeout_s, hosts, error, by))
 inline void json_keys(mapping::Keys<UpdateRecord>& keys) {
   keys.may_lack().require(&UpdateRecord::hosts, &UpdateRecord::timeout_s);
 }

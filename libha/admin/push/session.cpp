@@ -20,6 +20,7 @@
 #include "libha/base/input/toml_source.hpp"
 #include "libha/config/install_file.hpp"
 #include "libha/config/rollout_lock.hpp"
+#include "libha/control/client/operation.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/migration/resource/uris.hpp"
 
@@ -72,8 +73,10 @@ class Session {
     const auto rollout = examined(connect());
     hosts_ = rollout->hosts();
     const Paint paint(stdout_takes_colours());
+    const auto obstacles = obstacles_of(hosts_);
+    if (options_.dry_run) say(dry_run_answer(obstacles.empty()));
     say(differences_text(hosts_, options_.file, paint));
-    if (const auto obstacles = obstacles_of(hosts_); !obstacles.empty())
+    if (!obstacles.empty())
       return any_host([](const PushedHost& host) { return !host.plan.faults.empty(); })
                  ? end(kUsage, Ending::invalid, obstacles)
                  : end(kRefused, Ending::refused, obstacles);
@@ -93,6 +96,14 @@ class Session {
   }
 
  private:
+  std::string dry_run_answer(bool is_possible) const {
+    if (!is_possible) return "the file cannot be pushed; the reasons are at the end\n";
+    const auto pending = std::ranges::count(hosts_, HostState::pending, &PushedHost::state);
+    return pending == 0 ? "no host would change\n"
+                        : "the file can be pushed, and would change " + std::to_string(pending) +
+                              " of " + std::to_string(hosts_.size()) + " hosts\n";
+  }
+
   void say(const std::string& text) const {
     if (!options_.as_json) std::cout << text << std::flush;
   }
@@ -190,7 +201,10 @@ class Session {
     return {
         [this](const HostConfig& host, Request request) { return step(host, std::move(request)); },
         [this](std::size_t count, const auto& work) { transport_.for_each(count, work); },
-        [](const std::string& line) { std::cerr << printable(line) << "\n"; },
+        [](const std::string& line) {
+          std::cerr << printable(line) << "\n";
+          ctl::report_step(line);
+        },
         interrupt_is_pending};
   }
 

@@ -48,6 +48,7 @@ std::string why_not_its_own(const Cluster& cluster, const Config& config, const 
          ".bmc.guid=" + to_uuid(core::smbios_order(guid));
 }
 
+constexpr std::string_view kSetFlag = "--set ";
 constexpr const char* kIdentifyHint = "turn on the identify LED through it";
 
 struct BmcFindings {
@@ -147,9 +148,10 @@ class BmcInterview {
       const auto& faults = findings.faults;
       if (faults.empty()) return success();
       if (auto asked = ask_again(faults); !asked) return asked;
-      needs_account = std::ranges::any_of(faults, [&](const auto& fault) {
-        return fault.second.may_be_the_account && choices_.has_bmc(fault.first);
-      });
+      needs_account = !std::exchange(has_new_setting_, false) &&
+                      std::ranges::any_of(faults, [&](const auto& fault) {
+                        return fault.second.may_be_the_account && choices_.has_bmc(fault.first);
+                      });
     }
   }
 
@@ -206,12 +208,33 @@ class BmcInterview {
     return dialogue_.settle(
         {"--bmc " + host + "=", "BMC of " + host + ", as ADDRESS[:PORT], or none", given, fallback},
         [&](const std::string& answer) -> Result<void> {
+          if (choices_.bmcs.contains(host) && answer.starts_with(kSetFlag))
+            return take_setting(answer.substr(kSetFlag.size()));
           const bool is_none = input::lower_case(answer) == kNone;
           if (!is_none && !parse_host_port(answer))
             return failure("give a host name or an IP address, optionally with :PORT, or none");
           choices_.bmcs[host] = is_none ? kNone : answer;
           return success();
         });
+  }
+
+  // What a fault's message advises, typed at the prompt. All answers so far are kept.
+  Result<void> take_setting(std::string text) {
+    if (text.size() >= 2 && text.front() == '\'' && text.back() == '\'')
+      text = text.substr(1, text.size() - 2);
+    const auto setting = setting_of(text, cluster_);
+    if (!setting) return setting.error();
+    auto changed = choices_;
+    std::erase_if(changed.settings, [&](const Setting& one) {
+      return one.table == setting.value().table && one.key == setting.value().key;
+    });
+    changed.settings.push_back(setting.value());
+    const auto problems = check_config(config_text(cluster_, changed)).problems;
+    if (!problems.empty())
+      return failure("`" + problems.front().key + "` " + problems.front().what);
+    choices_ = std::move(changed);
+    has_new_setting_ = true;
+    return success();
   }
 
   Outcome<void> ask_again(const BmcFaults& faults) {
@@ -225,10 +248,13 @@ class BmcInterview {
       return stop(kUsage,
                   "with --bmc, --bmc-user and --bmc-password-file as given:" + indented(lines));
     dialogue_.say("  " + joined(lines, "\n  "));
+    dialogue_.say("  In place of an address you can type --set KEY=VALUE; your answers are kept.");
     for (const auto& [host, fault] : faults)
       if (!fault.owner.empty()) proved_[fault.owner] = choices_.bmcs.at(host);
     for (const auto& [host, fault] : faults)
-      if (auto asked = ask_address(host, {}, default_after(host, fault)); !asked) return asked;
+      if (auto asked = ask_address(host, {}, default_after(host, fault));
+          !asked || has_new_setting_)
+        return asked;
     return success();
   }
 
@@ -346,6 +372,7 @@ class BmcInterview {
   const Dialogue& dialogue_;
   Choices& choices_;
   std::string ca_path_;
+  bool has_new_setting_{false};
   std::map<std::string, std::string> doubts_;
   std::map<std::string, std::string> proved_;  // by host: an address that has shown its GUID
   std::set<std::pair<std::string, std::string>> vouched_;  // host and address

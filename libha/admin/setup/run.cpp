@@ -87,6 +87,7 @@ class SetupRun {
     if (const auto planned = prepare(); !planned) return report_stop(planned.error());
     if (is_interrupted()) return report_stop({});
     Execution execution(cluster_, plan_);
+    if (options_.dry_run && !plan_.steps.empty()) out_ << "The hosts can be set up, like this.\n";
     if (!plan_.steps.empty() && !(options_.as_json && options_.dry_run)) show_config_if_new();
     out_ << execution.plan_text() << std::flush;
     if (options_.dry_run) {

@@ -6,6 +6,7 @@
 
 #include "libha/base/text/join.hpp"
 #include "libha/config/values.hpp"
+#include "libha/core/base/timing.hpp"
 
 namespace wardom::api {
 
@@ -44,7 +45,7 @@ std::optional<UpWhen> parse_up_when(std::string_view text) {
 namespace syntax {
 namespace {
 
-constexpr const char* kNameRule = "1 to 64 of A-Z a-z 0-9 . -, with a letter or digit first";
+constexpr const char* kNameRule = "1 to 64 of A-Z a-z 0-9 . - _, with a letter or digit first";
 
 // Empty: it is no text.
 std::string word_in(const Json& given) {
@@ -78,7 +79,7 @@ Json print_list(const std::vector<Id>& ids, const Name& name_of) {
 }
 
 Result<std::string> checked_name(const std::string& word) {
-  if (is_name(word, true)) return word;
+  if (is_rule_name(word)) return word;
   return failure("has \"" + word + "\"; give names of " + kNameRule);
 }
 
@@ -103,7 +104,7 @@ Result<std::size_t> parse_choice(const Json& given, const std::vector<std::strin
 
 Result<std::string> NameOrNone::parse(const Json& given, const Directory& /*directory*/) {
   const auto word = word_in(given);
-  if (!is_name(word, true)) return failure("is \"" + word + "\"; give none, or " + kNameRule);
+  if (!is_rule_name(word)) return failure("is \"" + word + "\"; give none, or " + kNameRule);
   return word == "none" ? std::string() : word;
 }
 

@@ -23,6 +23,15 @@
 namespace wardom::control {
 namespace {
 
+std::string connect_remedy(const std::string& socket, int cause) {
+  if (cause == EACCES || cause == EPERM) return "run this as root";
+  if (socket == kDefaultSocket && ::access(kDefaultConfigFile, F_OK) != 0 && errno == ENOENT)
+    return std::string("this host is in no domain, for it has no ") + kDefaultConfigFile +
+           ". Make a new domain with `wardomctl setup`, or add this host to one with "
+           "`wardomctl host add` on a host of that domain";
+  return "start it with `systemctl start wardomd`";
+}
+
 using proc::Descriptor;
 
 namespace json = boost::json;
@@ -140,10 +149,7 @@ Answer ask_once(const std::string& socket, const json::object& request,
   Conversation talk(fd.get(), deadline);
   if (const auto error = talk.connect_to(socket)) {
     const int cause = errno;
-    const bool denied = cause == EACCES || cause == EPERM;
-    auto answer =
-        no_answer(socket, *error,
-                  denied ? "run this as root" : "start it with `systemctl start wardomd`");
+    auto answer = no_answer(socket, *error, connect_remedy(socket, cause));
     if (cause == ENOENT || cause == ECONNREFUSED) answer.heard = Heard::nobody;
     // Root has a queue of its own; the other one may be full only for a moment.
     if (cause == EAGAIN && ::geteuid() != 0) answer.retry_after = std::chrono::milliseconds{0};

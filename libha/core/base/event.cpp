@@ -60,6 +60,8 @@ const char* to_text(Event event) {
       return "host-storage-fenced";
     case Event::update_stopped:
       return "update-stopped";
+    case Event::unprotected_lost:
+      return "unprotected-lost";
     case Event::test:
       return "test";
   }

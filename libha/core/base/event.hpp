@@ -36,6 +36,7 @@ enum class Event : std::uint8_t {
   host_rebooted,  // as planned, and without guests
   host_storage_fenced,
   update_stopped,
+  unprotected_lost,  // guests that were not protected went down with their host
   test,  // an operator tries how reports arrive
 };
 

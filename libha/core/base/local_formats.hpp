@@ -6,6 +6,9 @@
 
 namespace wardom {
 
+// A host without it has not been set up, or has been removed from its domain.
+inline constexpr const char* kDefaultConfigFile = "/etc/wardom/wardom.toml";
+
 // The key "version" of a request to wardomd (control/control_server.hpp). Without one it is 1.
 inline constexpr int kControlVersion = 1;
 

@@ -458,18 +458,20 @@ std::vector<Problem> Investigator::problems(Duration late_writes, Instant now) c
     const auto late = write_delay(evidence_, host, evidence_.of(host).incarnation(),
                                   Proof::lease_expired, late_writes);
     const bool waits = proof.lease_expires && late > Duration::zero();
-    list.push_back({"host-not-proved-dead"_problem,
-                    about(host),
-                    {{"fenced_by", fence != nullptr ? fence->by : ""},
-                     {"silent_for", fence == nullptr && life ? seconds_text(now - *life) : ""},
-                     {"never_heard", Flag{fence == nullptr && !life}},
-                     {"held", Phrase{inquiry.held}},
-                     {"outlets_held", Phrase{same_hold ? "" : inquiry.outlets_held}},
-                     {"storage_held", Phrase{inquiry.storage_held}},
-                     {"proof", proof.stands() ? to_text(proof.proof) : ""},
-                     {"missing", Phrase{proof.stands() ? "" : proof.missing()}},
-                     {"late_writes", waits ? wardom::to_text(late) : ""},
-                     {"bmc_error", Phrase{evidence_.of(host).power.error}}}});
+    list.push_back(
+        {"host-not-proved-dead"_problem,
+         about(host),
+         {{"fenced_by", fence != nullptr ? fence->by : ""},
+          {"silent_for", fence == nullptr && life ? seconds_text(now - *life) : ""},
+          {"never_heard", Flag{fence == nullptr && !life}},
+          {"held", Phrase{inquiry.held}},
+          {"outlets_held", Phrase{same_hold ? "" : inquiry.outlets_held}},
+          {"storage_held", Phrase{inquiry.storage_held}},
+          {"proof", proof.stands() ? to_text(proof.proof) : ""},
+          {"lease_left", proof.lease_expires ? seconds_text(proof.lacks.lease_left) : ""},
+          {"no_lease", Phrase{proof.stands() || proof.lease_expires ? "" : proof.missing()}},
+          {"late_writes", waits ? wardom::to_text(late) : ""},
+          {"bmc_error", Phrase{evidence_.of(host).power.error}}}});
   }
   return list;
 }

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/disk_record.hpp"
@@ -10,6 +11,18 @@
 #include "libha/core/model/unrecorded.hpp"
 
 namespace wardom::core {
+namespace {
+
+// Of the failure since which the guest is down; zero: it was stopped on purpose.
+RecoveryId open_recovery(const Board& board, const Claim& record) {
+  const auto& entry = *record.entry;
+  if (entry.wanted == Wanted::stopped && entry.failures == 0) return {};
+  if (!is_active(entry.phase)) return entry.recovery;
+  const auto* verdict = board.verdict_on(record.host, entry.holder);
+  return verdict == nullptr ? RecoveryId{} : verdict->recovery;
+}
+
+}  // namespace
 
 std::optional<GuestEntry> ClaimWriter::draft_recovery(GuestId guest) const {
   const auto* source = startable_record(guest);
@@ -58,7 +71,7 @@ GuestEntry ClaimWriter::draft_start(GuestId guest, const ClaimRequest* request) 
   if (claim.name.empty()) claim.name = asked.name;
   if (asked.isolation) claim.isolation = asked.isolation;
   claim.manager = asked.manager;
-  if (claim.manager == Manager::wardom) claim.failures = 0;
+  claim.failures = 0;
   claim.wanted = Wanted::running;
   if (claim.xml.empty()) claim.reason = "nothing is recorded of it, and its start names no XML";
   return claim;
@@ -115,14 +128,16 @@ bool ClaimWriter::write(const Assignment& assignment, GuestEntry claim, Turn& tu
   claim.holder = table_.me().incarnation;
   claim.epoch = table_.me().epoch;
   claim.under = assignment.version;
-  claim.recovery = assignment.recovery;
+  const bool by_pacemaker = assignment.cause == Cause::start && claim.manager == Manager::pacemaker;
+  claim.recovery =
+      by_pacemaker && record != nullptr ? open_recovery(board_, *record) : assignment.recovery;
   claim.since = turn.now.wall;
   auto& guests = table_.change().guests;
   std::erase_if(guests, [&](const GuestEntry& old) { return old.guest == assignment.guest; });
   guests.push_back(claim);
   if (!is_active(claim.phase)) return false;
-  turn.note({Severity::info, "target", table_.self(), assignment.guest, assignment.recovery,
-             assignment.recovery.is_zero() ? Step::none : Step::claimed,
+  turn.note({Severity::info, "target", table_.self(), assignment.guest, claim.recovery,
+             claim.recovery.is_zero() ? Step::none : Step::claimed,
              claim.name + " claimed by " + host_text(table_.self())});
   return true;
 }
@@ -226,6 +241,7 @@ bool ClaimWriter::conclude(GuestId guest, GuestPhase phase, const std::string& r
   if (holds && own->up_when.sign == UpSign::started && own->wanted == Wanted::running)
     own->up = true;
   if (!holds && by_pacemaker) own->wanted = Wanted::stopped;  // Pacemaker asks for it again
+  if (!holds && by_pacemaker && board_.level() >= kFourthLevel) own->failures = 1;
   own->reason = reason;
   own->since = turn.now.wall;
   const bool step = !own->recovery.is_zero();

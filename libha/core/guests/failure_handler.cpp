@@ -29,18 +29,6 @@ Duration pause_before_restart(unsigned failures) {
   return std::min(pause, kRestartPauseAtMost);
 }
 
-const char* describe_failure(Failure failure) {
-  switch (failure) {
-    case Failure::crash:
-      return "has crashed";
-    case Failure::io_error:
-      return "is paused by an I/O error of a disk";
-    case Failure::shutdown:
-      return "has shut down by itself";
-  }
-  return "?";
-}
-
 }  // namespace
 
 void FailureHandler::tick(Turn& turn) {

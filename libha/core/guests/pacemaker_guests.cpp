@@ -3,7 +3,9 @@
 #include <iterator>
 #include <utility>
 
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/guests/guest_orders.hpp"
+#include "libha/core/model/failures.hpp"
 
 namespace wardom::core {
 namespace {
@@ -121,7 +123,32 @@ void PacemakerGuests::follow_volume(bool volume_ok, Turn& turn) {
   if (now >= unrecorded_from_) advance_stops(false, turn);
 }
 
+// The record outlasts Pacemaker's stop, so every host knows of a guest that it then leaves down.
+// Below level 4, a host of an earlier release would start the guest and leave it marked.
+void PacemakerGuests::record_failures(Turn& turn) {
+  const auto revisions = input_revisions(table_.board(), table_, guests_);
+  if (!guests_.connected() || std::exchange(scanned_, revisions) == revisions) return;
+  std::vector<GuestId> changed;
+  for (const auto& own : table_.entries())
+    if (own.manager == Manager::pacemaker && table_.holds(own) && !own.parting && !own.hand_over &&
+        (own.failures > 0 ? goes_on(guests_.find(own.guest))
+                          : table_.board().level() >= kFourthLevel &&
+                                own.wanted == Wanted::running && guests_.failure_of(own.guest)))
+      changed.push_back(own.guest);
+  for (const GuestId guest : changed) {
+    auto& own = *table_.change(guest);
+    own.failures = own.failures == 0 ? 1 : 0;
+    own.recovery = own.failures == 0 ? RecoveryId{} : RecoveryId{turn.random.bits()};
+    if (own.failures == 0) continue;
+    turn.note(
+        {Severity::warning, "target", table_.self(), guest, own.recovery, Step::failed,
+         own.name + " " + describe_failure(*guests_.failure_of(guest)) + "; Pacemaker manages it",
+         WallTime{}, Event::guest_failed});
+  }
+}
+
 void PacemakerGuests::tick(Turn& turn) {
+  record_failures(turn);
   advance_stops(true, turn);
   for (const auto& [guest, request] : requests_.all())
     if (request.start && request.entry.manager == Manager::pacemaker)
@@ -188,6 +215,7 @@ void PacemakerGuests::advance_start(GuestId guest, const ClaimRequest& request, 
     auto* changed = table_.change(guest);
     changed->isolation = isolation;
     changed->manager = Manager::pacemaker;
+    changed->failures = 0;
     changed->wanted = Wanted::running;
   } else if (seen == nullptr || seen->running == Running::no || crashed) {
     stopper_.stop_for_pacemaker(guest, turn.now.at, turn);

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "libha/core/guests/claim_requests.hpp"
+#include "libha/core/guests/input_revisions.hpp"
 #include "libha/core/guests/late_writes.hpp"
 #include "libha/core/guests/local_guests.hpp"
 #include "libha/core/guests/own_table.hpp"
@@ -57,7 +58,7 @@ class PacemakerGuests {
   void expire_stops(Turn& turn);
   // Advances the stops once the volume has been away for T_F/4.
   void follow_volume(bool volume_ok, Turn& turn);
-  // Advances the stops, then the starts of guests that this host already holds.
+  // Records failures, advances the stops, then the starts of guests that this host already holds.
   void tick(Turn& turn);
 
   bool is_stopping(GuestId guest) const { return stops_.contains(guest); }
@@ -83,6 +84,7 @@ class PacemakerGuests {
     Instant due() const { return pressing ? std::max(next, kill_at) : next; }
   };
 
+  void record_failures(Turn& turn);
   void advance_stops(bool records, Turn& turn);
   bool give_up(GuestId guest, const StopRequest& stop, Turn& turn);
   void end_unrecorded(StopRequest& stop, Turn& turn);
@@ -98,6 +100,7 @@ class PacemakerGuests {
   Stopper& stopper_;
   std::map<GuestId, StopRequest> stops_;
   std::set<GuestId> wanted_elsewhere_;
+  InputRevisions scanned_;
   Instant unrecorded_from_{Instant::never()};  // stops no longer wait for the volume
 };
 

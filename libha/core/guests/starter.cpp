@@ -67,7 +67,8 @@ void Starter::on_table_loaded(Instant now) {
     pending.inherited = true;
     pending.step = Unsettled{};
     // Any other claim may be of a guest that ran before it was claimed.
-    if (!incoming && !entry.recovery.is_zero()) pending.watch = watch_of(entry, now);
+    if (!incoming && !entry.recovery.is_zero() && entry.manager != Manager::pacemaker)
+      pending.watch = watch_of(entry, now);
     pending.unconfirmed = other_domains_ && !incoming && !pending.watch && !entry.renews;
     starts_[entry.guest] = std::move(pending);
   }

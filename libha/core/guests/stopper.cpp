@@ -51,14 +51,21 @@ GuestEntry& Stopper::begin(GuestId guest, StopPlan plan) {
   return own;
 }
 
+// The stop of a guest that has failed is a step of the recovery that PacemakerGuests has opened.
+StopPlan Stopper::plan_for_pacemaker(const GuestEntry& own) const {
+  if (own.manager != Manager::pacemaker || own.failures == 0) return {"stopped by Pacemaker"};
+  const auto failure = guests_.failure_of(own.guest);
+  return {failure ? describe_failure(*failure) : "has failed", own.recovery};
+}
+
 // This also replaces an isolation response in progress, after which nobody starts the guest.
 void Stopper::stop_for_pacemaker(GuestId guest, Instant kill_at, Turn& turn) {
-  StopPlan plan{"stopped by Pacemaker"};
+  StopPlan plan = plan_for_pacemaker(*table_.find(guest));
   plan.shutdown_timeout = std::max(kill_at - turn.now.at, Duration::zero());
   const auto earlier = sequences_.find(guest);
   plan.writes_late = earlier != sequences_.end() && earlier->second.plan.writes_late;
   auto& own = begin(guest, std::move(plan));
-  own.manager = Manager::pacemaker;
+  if (std::exchange(own.manager, Manager::pacemaker) == Manager::wardom) own.failures = 0;
   own.wanted = Wanted::stopped;
   turn.note({Severity::notice, "target", table_.self(), guest, RecoveryId{}, Step::none,
              own.name + " is stopped by Pacemaker"});
@@ -148,7 +155,7 @@ void Stopper::follow_table(Turn& turn) {
 
 // What an earlier daemon had planned, as far as the entry shows.
 StopPlan Stopper::inherited_plan(const GuestEntry& own, Turn& turn) {
-  StopPlan plan{"stopped by Pacemaker"};
+  StopPlan plan = plan_for_pacemaker(own);
   plan.writes_late = own.anew != Anew::no;
   if (own.wanted == Wanted::stopped) {
     plan.shutdown_timeout = timing_.shutdown_patience;
@@ -340,6 +347,9 @@ bool Stopper::finish(GuestId guest, const StopPlan& plan, const std::string& how
   turn.note({plan.shutdown_timeout ? Severity::notice : Severity::warning, "target", table_.self(),
              guest, own->recovery, own->recovery.is_zero() ? Step::none : Step::yielded,
              own->name + ": " + own->reason});
+  if (own->manager == Manager::pacemaker && own->failures > 0 && !own->recovery.is_zero())
+    turn.note({Severity::notice, "target", table_.self(), GuestId{}, own->recovery, Step::finished,
+               "Pacemaker decides whether and where " + own->name + " starts again"});
   return true;
 }
 

@@ -141,6 +141,7 @@ class Stopper {
   RecoveryId isolation_recovery(Turn& turn);
   void begin_isolation_responses(Duration isolated, Turn& turn);
   void follow_table(Turn& turn);
+  StopPlan plan_for_pacemaker(const GuestEntry& own) const;
   StopPlan inherited_plan(const GuestEntry& own, Turn& turn);
   bool advance(GuestId guest, StopSequence& sequence, bool isolated, Turn& turn);
   void choose_first_step(GuestId guest, StopSequence& sequence, bool isolated, Turn& turn);

@@ -422,8 +422,7 @@ std::string DomainLock::why_idle(const LockStanding& standing) const {
   if (!standing.fit)
     return "this host cannot use the state volume";
   if (!free(standing))
-    return "the domain lock, version " + std::to_string(word.version.value) + ", is of " +
-           host_text(word.value.owner.host) +
+    return "the last decider is " + host_text(word.value.owner.host) +
            (board_.has(word.value.owner.host)
                 ? ", which is silent and not proved to be gone"
                 : ", which wardom.toml names no more: name it again on every host, until it has "

@@ -33,6 +33,17 @@ std::vector<std::string> stranded_guests(const Board& board, const HostView& hos
 
 }  // namespace
 
+bool is_removed(const Evidence& evidence, const Board& board, Instant now) {
+  const HostId self = evidence.self();
+  const auto& directory = evidence.directory();
+  // A host that is being added again is heard before the directory has it.
+  return board.retirements().contains(self) && !directory.empty() &&
+         std::ranges::count(directory, self) == 0 &&
+         std::ranges::none_of(evidence.members(), [&](HostId host) {
+           return host != self && evidence.of(host).heard(now, evidence.timing());
+         });
+}
+
 void add_absent_host_problems(std::vector<Problem>& list, const Board& board,
                               const std::vector<HostView>& hosts) {
   const auto is_upgraded = [&](const HostView& host) {

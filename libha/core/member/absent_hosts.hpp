@@ -11,5 +11,7 @@ namespace wardom::core {
 
 void add_absent_host_problems(std::vector<Problem>& list, const Board& board,
                               const std::vector<HostView>& hosts);
+// This host was removed from its domain, and still has the old wardom.toml.
+bool is_removed(const Evidence& evidence, const Board& board, Instant now);
 
 }  // namespace wardom::core

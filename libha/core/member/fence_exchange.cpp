@@ -106,8 +106,12 @@ void FenceExchange::add_words(std::vector<BeatWord>& words, Turn& turn) {
 void FenceExchange::add_fence_problems(const StorageFence& fence,
                                        std::vector<Problem>& list) const {
   const HostId host = fence.host;
-  list.push_back(
-      {fence_problem(evidence_, board_, fence), about(host), {{"stores", stores_text(fence)}}});
+  const auto addresses = fence.stores.empty() ? Words{} : Words{fence.stores.front().keys};
+  list.push_back({fence_problem(evidence_, board_, fence),
+                  about(host),
+                  {{"stores", stores_text(fence)},
+                   {"address", addresses.words.empty() ? "" : addresses.words.front()},
+                   {"addresses", addresses}}});
   std::vector<std::string> left;
   for (const auto& entry : board_.table(host).record.guests)
     if (is_active(entry.phase) && entry.wanted == Wanted::running &&

@@ -20,6 +20,7 @@
 #include "libha/core/member/beat_sender.hpp"
 #include "libha/core/member/bmc_poller.hpp"
 #include "libha/core/member/change_reporter.hpp"
+#include "libha/core/member/down_guests.hpp"
 #include "libha/core/member/election.hpp"
 #include "libha/core/member/fence_exchange.hpp"
 #include "libha/core/member/grant_exchange.hpp"
@@ -62,6 +63,7 @@ Member::Member(MemberSettings settings)
                                           settings_.hurry_ring)),
       reporter_(std::make_unique<ChangeReporter>(settings_, evidence_, board_, *lease_, *volume_,
                                                  *election_)),
+      down_(std::make_unique<DownGuests>(board_, *target_, settings_.self)),
       override_(std::make_unique<OutageOverride>(settings_, evidence_, *lease_)),
       self_fence_(std::make_unique<SelfFencePolicy>(settings_, evidence_, board_, *lease_, *target_,
                                                     decider_->capacity())),
@@ -238,6 +240,7 @@ void Member::report(Turn& turn) {
   bmcs_->review(election_->last_view(), turn);
   reporter_->report_decider(candidacy(), turn);
   reporter_->report_volume(turn);
+  if (down_->is_due(turn.now.at)) down_->check(hosts(turn.now.at), turn.now.at);
 }
 
 void Member::send_beat(Turn& turn) {
@@ -655,6 +658,7 @@ std::optional<Disarmed> Member::disarmed() const { return recorded_disarm(board_
 
 // This host's own problems first, then those of the domain, of other hosts, and of guests.
 std::vector<Problem> Member::problems(Instant now) const {
+  if (is_removed(evidence_, board_, now)) return {{"host-removed"_problem, about(settings_.self)}};
   std::vector<Problem> list;
   add_level_problems(list, settings_, evidence_, *lease_);
   fences_->add_problems(list, now);
@@ -674,7 +678,7 @@ std::vector<Problem> Member::problems(Instant now) const {
     list.push_back({board_.on_other_copy() == kNoHost ? "volume-damaged"_problem
                                                       : "volume-damaged/copy"_problem,
                     {},
-                    {{"cell", Phrase{cell}}}});
+                    {{"cell", Phrase{cell}}, {"other", board_.on_other_copy()}}});
   add_domain_problems(list, board_);
   if (uses_volume() && lock(now).decider == kNoHost)
     list.push_back(
@@ -699,6 +703,20 @@ std::vector<Problem> Member::problems(Instant now) const {
 
 std::vector<HostView> Member::hosts(Instant now) const {
   return view_hosts(settings_, evidence_, board_, *lease_, volume_->reads_ok(now), now);
+}
+
+std::optional<HostState> Member::host_state(HostId host, Instant now) const {
+  if (!evidence_.has(host)) return std::nullopt;
+  return judge_member(host, evidence_, board_, *lease_, volume_->reads_ok(now), now).state;
+}
+
+bool Member::is_silent(HostId host, Instant now) const {
+  const auto state = host_state(host, now);
+  return state && gives_no_sign_of_guests(*state);
+}
+
+std::vector<DownGuest> Member::down_guests(Instant now) const {
+  return down_->list(hosts(now), ready() && reads_volume(now), now);
 }
 
 DomainHealth Member::health(Instant now) const {

@@ -34,6 +34,7 @@ class BmcPoller;
 class Capacity;
 class ChangeReporter;
 class Decider;
+class DownGuests;
 class Election;
 class FenceExchange;
 class GrantExchange;
@@ -145,6 +146,14 @@ class Member {
   DomainHealth health(Instant now) const;
   // The incarnations that an operator may confirm dead, newest first.
   std::vector<Incarnation> boots(HostId host) const;
+  // nullopt: it is no member.
+  std::optional<HostState> host_state(HostId host, Instant now) const;
+  // Nothing shows that its guests still run.
+  bool is_silent(HostId host, Instant now) const;
+  // nullptr: that boot is not proved to be over.
+  const Verdict* verdict_on(HostId host, const Incarnation& boot) const {
+    return board_.verdict_on(host, boot);
+  }
   // What is proved about the newest incarnation of a member, and what is missing.
   ProofAbout proof(HostId host, Instant now) const;
   // Another host that is heard announces that its wardomd, or all of it, stops.
@@ -165,6 +174,8 @@ class Member {
   std::vector<GuestView> guests() const;
   // The one of these with that name or UUID.
   std::optional<GuestView> guest_called(const std::string& guest) const;
+  // Sorted by name.
+  std::vector<DownGuest> down_guests(Instant now) const;
   // Every protected guest of the domain that is known now.
   std::vector<GuestId> protected_guests() const;
   // Whose table has the guest's newest record, also if that ends its protection; or kNoHost.
@@ -325,6 +336,7 @@ class Member {
   const std::unique_ptr<BmcPoller> bmcs_;
   const std::unique_ptr<RingControl> ring_;
   const std::unique_ptr<ChangeReporter> reporter_;
+  const std::unique_ptr<DownGuests> down_;
   const std::unique_ptr<OutageOverride> override_;
   const std::unique_ptr<SelfFencePolicy> self_fence_;
   const std::unique_ptr<GrantExchange> grants_;

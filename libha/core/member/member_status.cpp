@@ -101,11 +101,14 @@ std::vector<GuestView> view_guests(const Board& board, const Target& target, Hos
 
 std::optional<GuestView> view_guest(const std::string& guest, const Board& board,
                                     const Target& target, HostId self) {
+  if (const auto bits = parse_bits(guest); bits && to_uuid(*bits) == guest)
+    if (const auto found = board.guests().find(GuestId{*bits}); found != board.guests().end())
+      if (const auto* claim = protecting_claim(found->second))
+        return view_claim(*claim, board, target, self);
   const Claim* named = nullptr;
   for (const auto& [id, facts] : board.guests()) {
     const auto* claim = protecting_claim(facts);
     if (claim == nullptr) continue;
-    if (to_uuid(id) == guest) return view_claim(*claim, board, target, self);
     const bool preferred = named == nullptr || claim->host == self;
     if (claim->entry->name == guest && preferred) named = claim;
   }

@@ -1,6 +1,7 @@
 // What a member shows of a host and of a guest. Values only.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -47,6 +48,25 @@ struct GuestView {
   const std::string& newest_xml() const {
     return unrecorded_xml.empty() ? entry.xml : unrecorded_xml;
   }
+};
+
+// A protected guest that should run, and is not known to (down_guests.hpp).
+struct DownGuest {
+  enum class Kind : std::uint8_t {
+    silent,    // its host is
+    lost,      // the boot that ran it is over
+    failed,    // and Pacemaker has not started it again
+    unplaced,  // its host has given it up, or has refused its start
+    starting,
+    stopping,  // to start again
+    off_here,  // only this host knows that, by its libvirt
+  };
+  GuestId guest;
+  std::string name;
+  Kind kind{Kind::silent};
+  HostId host;  // that has it, or had it last
+  Incarnation boot;
+  Manager manager{Manager::wardom};
 };
 
 }  // namespace wardom::core

@@ -62,6 +62,19 @@ constexpr const char* key_of(Failure failure) {
   return "?";
 }
 
+// Completes "GUEST ". A yield stores these words, and the timeline goes by them.
+constexpr const char* describe_failure(Failure failure) {
+  switch (failure) {
+    case Failure::crash:
+      return "has crashed";
+    case Failure::io_error:
+      return "is paused by an I/O error of a disk";
+    case Failure::shutdown:
+      return "has shut down by itself";
+  }
+  return "?";
+}
+
 constexpr const char* to_text(FailureResponse response) {
   switch (response) {
     case FailureResponse::leave: return "leave";

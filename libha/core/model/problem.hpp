@@ -40,6 +40,11 @@ struct Phrase {
   bool has_host_ids{true};  // and so does "host 3"
 };
 
+// Each is one word in a command.
+struct Words {
+  std::vector<std::string> words{};
+};
+
 // Chooses among the optional clauses of a sentence.
 struct Flag {
   bool set;
@@ -47,7 +52,7 @@ struct Flag {
 
 // A value for the sentences. One that is empty, or a flag that is not set, counts as not given.
 struct Argument {
-  enum class Kind : std::uint8_t { verbatim, phrase, phrase_with_host_ids, hosts, set_flag };
+  enum class Kind : std::uint8_t { verbatim, phrase, phrase_with_host_ids, hosts, set_flag, words };
 
   Argument(std::string_view its_name, std::string value) : name(its_name), text(std::move(value)) {}
   Argument(std::string_view its_name, Duration time) : Argument(its_name, wardom::to_text(time)) {}
@@ -60,6 +65,8 @@ struct Argument {
   Argument(std::string_view its_name, std::vector<HostId> ids)
       : name(its_name), kind(Kind::hosts), hosts(std::move(ids)) {}
   Argument(std::string_view its_name, HostId host) : Argument(its_name, std::vector{host}) {}
+  Argument(std::string_view its_name, Words list)
+      : name(its_name), kind(Kind::words), words(std::move(list.words)) {}
   Argument(std::string_view its_name, Flag flag)
       : name(its_name), kind(flag.set ? Kind::set_flag : Kind::verbatim) {}
 
@@ -67,6 +74,7 @@ struct Argument {
   Kind kind{Kind::verbatim};
   std::string text{};
   std::vector<HostId> hosts{};
+  std::vector<std::string> words{};
   friend bool operator==(const Argument&, const Argument&) = default;
 };
 
@@ -77,6 +85,13 @@ struct Problem {
   bool note{false};                // nothing is broken, whatever the id's usual severity
   std::vector<ProblemId> parts{};  // cases whose sentences make up its own
   friend bool operator==(const Problem&, const Problem&) = default;
+};
+
+// A step of a problem's remedy, with its arguments filled in.
+struct RemedyCommand {
+  std::string command{};  // for a shell
+  std::string on{};       // a host; empty: any of the domain
+  friend bool operator==(const RemedyCommand&, const RemedyCommand&) = default;
 };
 
 }  // namespace wardom::core

@@ -677,7 +677,9 @@ struct GuestEntry : GuestWishes {
   DaemonEpoch epoch;              // of the daemon that claimed it
   Wanted wanted{Wanted::running};
   Manager manager{Manager::wardom};
-  std::uint16_t failures{0};  // new starts in a row that followed from its own failures
+  // New starts in a row that followed from its own failures. Under Pacemaker: 1 from a failure
+  // until it runs again.
+  std::uint16_t failures{0};
   Anew anew{Anew::no};        // while it parts for one, and in the yield
   // Its isolation response has begun, or it has failed, or, where it is wanted stopped, Pacemaker
   // has it stopped: its holder ends it and will yield it, come what may.

@@ -366,8 +366,7 @@ std::string Planner::why_nowhere(const Turn& turn, const std::vector<Rejection>&
   if (std::all_of(rejected.begin(), rejected.end(),
                   [](const Rejection& no) { return no.obstacle == Obstacle::disks; }))
     return "its disks are on " + host_text(turn.seeker->disks_on) +
-           " alone; while it runs, `wardomctl guest migrate " + turn.seeker->name +
-           " --copy-storage` takes them along";
+           " alone";
   const bool lacks_memory =
       std::ranges::count(rejected, Obstacle::memory, &Rejection::obstacle) > 0;
   std::string why = lacks_memory ? "needs " + std::to_string(turn.item.size) + " MiB"

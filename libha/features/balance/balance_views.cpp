@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "libha/base/text/join.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/placement/capacity.hpp"
+#include "libha/features/guests/rule_status.hpp"
 #include "libha/features/health/health_views.hpp"
 
 namespace wardom::daemon {
@@ -82,6 +84,30 @@ std::vector<api::BalanceHost> planned_hosts(const Sight& sight, const core::Bala
   return hosts;
 }
 
+// A rule that the plan neither fixes nor calls a conflict waits for something that passes.
+std::vector<core::RuleConflict> postponed_rules(const Sight& sight, const core::BalancePlan& plan) {
+  auto rules = broken_rules(sight);
+  std::set<std::string> named;
+  for (const auto& move : plan.moves) named.insert(move.name);
+  for (const auto& conflict : plan.conflicts)
+    named.insert(conflict.guests.begin(), conflict.guests.end());
+  std::erase_if(rules, [&](const auto& rule) {
+    return std::ranges::any_of(rule.guests, [&](const auto& name) { return named.contains(name); });
+  });
+  const auto& member = sight.loop.member();
+  for (auto& rule : rules) {
+    const auto guest = member.guest_called(rule.guests.back());
+    const bool has_figures = guest && member.capacity().demands().fresh(
+                                          guest->entry.guest, guest->owner, sight.loop.now().at);
+    rule.what += "; " + rule.guests.back() +
+                 (has_figures ? " is not free to go now, or no host is open to it"
+                              : " has no figures of its load yet") +
+                 ". `wardomctl guest migrate " + shell_word(rule.guests.back()) +
+                 "` migrates it now, or says why it cannot";
+  }
+  return rules;
+}
+
 api::BalanceSummary mode_object(const Names& names, const core::BalanceView& view,
                                 const core::BalancePolicy& policy) {
   api::BalanceSummary summary{.mode = to_text(policy.mode),
@@ -146,7 +172,7 @@ api::BalancePlan shown_plan(const Sight& sight, const core::BalancePolicy& polic
                             const core::BalancePlan& plan) {
   const Names names(sight.config, sight.loop.member());
   return {mode_object(names, balance_now(sight), policy), moves_and_conflicts(names, plan),
-          planned_hosts(sight, plan)};
+          planned_hosts(sight, plan), postponed_rules(sight, plan)};
 }
 
 void add_balance_problems(const Sight& sight, std::vector<core::Problem>& list) {

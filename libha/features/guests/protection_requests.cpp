@@ -5,6 +5,7 @@
 
 #include "libha/adapters/libvirt/running_disks.hpp"
 #include "libha/adapters/libvirt/states.hpp"
+#include "libha/base/text/join.hpp"
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/guests/disk_record.hpp"
 #include "libha/core/model/needs.hpp"
@@ -14,6 +15,7 @@
 #include "libha/features/guests/guest_requests.hpp"
 #include "libha/features/guests/guest_rules.hpp"
 #include "libha/features/guests/needs/report_json.hpp"
+#include "libha/features/guests/pacemaker_settings.hpp"
 #include "libha/features/guests/rule_status.hpp"
 
 namespace wardom::daemon {
@@ -240,9 +242,13 @@ void ProtectionRequests::set(const Call<api::SetGuest>& call) {
   ask.guest = view->entry.guest;
   ask.change = std::move(change).value();
   const auto& named = ask.change.named;
-  const auto doubt = named[core::GuestChange::kApart] || named[core::GuestChange::kTogether]
-                         ? doubt_about_groups(sight, view->entry.guest, ask.change.to.rules)
-                         : "";
+  auto doubt = named[core::GuestChange::kApart] || named[core::GuestChange::kTogether]
+                   ? doubt_about_groups(sight, view->entry.guest, ask.change.to.rules)
+                   : "";
+  if (view->entry.manager == Manager::pacemaker)
+    if (const auto keys = ignored_by_pacemaker(sight, ask.change.to); !keys.empty())
+      doubt = "Pacemaker manages it, so these settings have no effect: " + joined(keys) +
+              "; use the constraints and parameters of its resource";
   core_.submit_for_domain(std::move(ask), call.line, with_notes(call.answer, {.warning = doubt}));
 }
 

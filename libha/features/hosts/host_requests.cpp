@@ -34,7 +34,10 @@ std::string why_not_off(const Sight& sight, const HostConfig& host,
       running.push_back(guest.entry.name);
   const auto maintenance = member.maintenance(host.id);
   const std::string or_force = "or add --force, and its guests lose their memory";
-  if (!dead && (!running.empty() || !maintenance || !maintenance->on))
+  if (!dead && !running.empty() && maintenance && maintenance->on)
+    return host.name + " is in maintenance, and still runs " + some_names(running) +
+           "; `wardomctl status` says why. Wait until it is empty, " + or_force;
+  if (!dead && (!maintenance || !maintenance->on))
     return host.name +
            (running.empty() ? " is not in maintenance" : " runs " + some_names(running)) +
            "; run `wardomctl host maintenance on " + host.name + "` first, " + or_force;

@@ -28,16 +28,17 @@ std::string why_update_stopped(const api::UpdateNews& news) {
 }
 
 core::HostState judged_state(const Sight& sight, HostId host) {
-  const auto hosts = sight.loop.member().hosts(sight.loop.now().at);
-  return std::ranges::find(hosts, host, &core::HostView::host)->judged.state;
+  return *sight.loop.member().host_state(host, sight.loop.now().at);
+}
+
+bool is_off(const core::Member& member, const std::string& name) {
+  const auto guest = member.guest_called(name);
+  return guest && guest->entry.wanted != Wanted::running;
 }
 
 std::vector<std::string> guests_still_off(const core::Member& member, const api::UpdateNews& news) {
   auto names = news.stopped;
-  std::erase_if(names, [&](const std::string& name) {
-    const auto guest = member.guest_called(name);
-    return !guest || guest->entry.wanted == Wanted::running;
-  });
+  std::erase_if(names, [&](const std::string& name) { return !is_off(member, name); });
   return names;
 }
 
@@ -49,6 +50,7 @@ UpdateWatch::UpdateWatch(SightSource sight, Relay& relay, std::filesystem::path 
   boost::system::error_code damaged;
   kept_ = mapping::if_read(mapping::read<KeptUpdateNews>(
       boost::json::parse(proc::read_file(file_).value_or(""), damaged)));
+  if (kept_) left_off_ = std::exchange(kept_->left_off, {});
 }
 
 void UpdateWatch::take(const Call<api::TellUpdateNews>& call) {
@@ -64,6 +66,10 @@ void UpdateWatch::take_news(api::UpdateNews news, bool is_own) {
     news.origin = sight.self.name;
     relay_.announce(api::request_of<api::TellUpdateNews>(news));
   }
+  if (kept_)
+    for (const auto& name : guests_still_off(sight.loop.member(), kept_->news))
+      left_off_[name] = kept_->news.host;
+  for (const auto& name : news.stopped) left_off_.erase(name);
   const auto* host = member_called(sight, news.host);
   if (host == nullptr) return keep(std::nullopt);
   const bool stopped = !news.error.empty();
@@ -75,9 +81,12 @@ void UpdateWatch::take_news(api::UpdateNews news, bool is_own) {
 }
 
 void UpdateWatch::every_second() {
-  if (!kept_) return;
   const auto sight = sight_();
   const auto& member = sight.loop.member();
+  const auto is_started = [&](const auto& one) { return !is_off(member, one.first); };
+  if (!left_off_.empty() && has_read_all(member) && std::erase_if(left_off_, is_started) > 0)
+    keep(kept_);
+  if (!kept_) return;
   const auto now = sight.loop.now();
   const auto* host = member_called(sight, kept_->news.host);
   if (host == nullptr) return keep(std::nullopt);
@@ -110,24 +119,38 @@ void UpdateWatch::forget_started_guests(const core::Member& member) {
 }
 
 void UpdateWatch::add_problems(std::vector<core::Problem>& problems) const {
+  std::map<HostId, core::Words> left_off;
+  for (const auto& [guest, name] : left_off_) {
+    const auto* host = member_called(sight_(), name);
+    left_off[host == nullptr ? sight_().self.id : host->id].words.push_back(guest);
+  }
+  for (const auto& [host, guests] : left_off)
+    problems.push_back({"update-stopped/left-off"_problem, core::about(host), {{"off", guests}}});
   if (!kept_ || !kept_->stopped) return;
   const auto* host = member_called(sight_(), kept_->news.host);
   if (host == nullptr) return;
   const auto state = judged_state(sight_(), host->id);
+  const auto maintenance = sight_().loop.member().maintenance(host->id);
   const bool is_absent = api::is_down(state) || state == core::HostState::suspect;
   problems.push_back(
       {is_absent ? "update-stopped/absent"_problem : "update-stopped"_problem,
        core::about(host->id),
        {{"why", why_update_stopped(kept_->news)},
         {"origin", kept_->news.origin},
-        {"off", joined(guests_still_off(sight_().loop.member(), kept_->news), " ")}}});
+        {"in_maintenance", core::Flag{maintenance && maintenance->on}},
+        {"off", core::Words{guests_still_off(sight_().loop.member(), kept_->news)}}}});
 }
 
 // A file that cannot be written costs only the report, and only if wardomd restarts.
 void UpdateWatch::keep(std::optional<KeptUpdateNews> kept) {
   kept_ = std::move(kept);
+  auto stored = kept_;
+  if (!left_off_.empty()) {
+    if (!stored) stored.emplace();
+    stored->left_off = left_off_;
+  }
   if (!writer_) writer_.emplace(1);
-  boost::asio::post(*writer_, [file = file_, kept = kept_] {
+  boost::asio::post(*writer_, [file = file_, kept = std::move(stored)] {
     if (std::error_code absent; !kept)
       std::filesystem::remove(file, absent);
     else

@@ -5,7 +5,9 @@
 #include <boost/asio/thread_pool.hpp>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "libha/api/kept_update_news.hpp"
@@ -34,6 +36,7 @@ class UpdateWatch {
   std::filesystem::path file_;
   std::function<void(const core::Note&)> tell_;
   std::optional<api::KeptUpdateNews> kept_;
+  std::map<std::string, std::string> left_off_;  // as in KeptUpdateNews
   // From the first news on. A flush may take long while packages are installed.
   std::optional<boost::asio::thread_pool> writer_;
 };

@@ -57,7 +57,12 @@ const GuestEntry* own_entry(const core::Member& member, GuestId guest) {
   return found == entries.end() ? nullptr : &*found;
 }
 
-preflight::Finding no_way_out(const std::vector<ExcludedHost>& excluded) {
+// nullopt: the other hosts are only down or in maintenance, which `status` says already.
+std::optional<preflight::Finding> no_way_out(std::vector<ExcludedHost> excluded) {
+  const auto away = std::ranges::stable_partition(excluded, [](const ExcludedHost& one) {
+    return one.finding.id != "target-maintenance" && one.finding.id != "target-down";
+  });
+  if (!excluded.empty() && away.size() == excluded.size()) return std::nullopt;
   preflight::Finding finding{"no-target", "", ""};
   for (std::size_t i = 0; i < excluded.size() && i < kMostExplainedHosts; ++i)
     finding.why += (i == 0 ? "" : "; ") + excluded[i].finding.why;
@@ -121,6 +126,7 @@ void MigrationAudit::every_second(const core::Member& member, Instant now) {
     if (const auto digest = digest_of_guest(guest, hosts); digest != audited.digest) {
       audited.digest = digest;
       audited.due = now + kAuditDelay;
+      audited.obstacle.reset();
     }
     if (now >= audited.due && !guest.hand_over && due.size() < kAuditBatch)
       due.push_back(guest.guest);
@@ -174,7 +180,8 @@ void MigrationAudit::conclude(const Batch& batch) {
     const auto& refusals = guest.facts.findings.refusals;
     audited.obstacle.reset();
     if (guest.can_leave) continue;
-    audited.obstacle = refusals.empty() ? no_way_out(guest.ranked.excluded) : refusals.front();
+    audited.obstacle =
+        refusals.empty() ? no_way_out(guest.ranked.excluded) : std::optional(refusals.front());
     // What is wrong with the guest itself changes with its definition.
     if (refusals.empty() || refusals.front().id != "local-disk")
       audited.due = std::min(audited.due, sight.loop.now().at + kStuckAuditInterval);

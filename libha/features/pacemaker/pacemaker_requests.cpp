@@ -56,7 +56,9 @@ void PacemakerRequests::start(const Call<api::StartResource>& call) {
                                  "XML");
   entry.guest = found->guest;
   entry.name = found->name;
-  if (found->recorded) return core_.submit(std::move(start), call.answer);
+  if (found->recorded)
+    return core_.submit(std::move(start),
+                        failed_starts_.on_start(found->guest, found->name, call.answer));
   // By the definition that libvirt has of it on this host.
   if (starts_.size() >= kMaxPending) return call.answer(too_many());
   hypervisor_.describe(add(std::move(start), call), to_uuid(found->guest));
@@ -66,7 +68,8 @@ Ticket PacemakerRequests::add(core::StartGuest start, const Call<api::StartResou
   const auto ticket = core_.ticket();
   auto waive = call.request.waive;
   if (waive.size() > kMaxWaives) waive.resize(kMaxWaives);
-  starts_.emplace(ticket, Start{std::move(start), std::move(waive), call.answer});
+  auto answer = failed_starts_.on_start(start.entry.guest, start.entry.name, call.answer);
+  starts_.emplace(ticket, Start{std::move(start), std::move(waive), std::move(answer)});
   return ticket;
 }
 
@@ -135,6 +138,7 @@ void PacemakerRequests::stop(const Call<api::StopResource>& call) {
   if (!found)
     return call.fail(kUsage,
                      "no guest called \"" + call.request.guest + "\" is known here; give its UUID");
+  failed_starts_.on_stop(found->guest);
   std::erase_if(starts_, [&](const auto& one) {
     const bool same = one.second.input.entry.guest == found->guest;
     if (same)

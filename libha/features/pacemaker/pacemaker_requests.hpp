@@ -10,14 +10,19 @@
 #include "libha/control/control_server.hpp"
 #include "libha/features/core_requests.hpp"
 #include "libha/features/guests/inspect.hpp"
+#include "libha/features/pacemaker/failed_starts.hpp"
 #include "libha/port/hypervisor.hpp"
 
 namespace wardom::daemon {
 
 class PacemakerRequests {
  public:
-  PacemakerRequests(CoreRequests& core, port::Hypervisor& hypervisor, Inspections& inspections)
-      : core_(core), hypervisor_(hypervisor), inspections_(inspections) {}
+  PacemakerRequests(CoreRequests& core, port::Hypervisor& hypervisor, Inspections& inspections,
+                    FailedStarts& failed_starts)
+      : core_(core),
+        hypervisor_(hypervisor),
+        inspections_(inspections),
+        failed_starts_(failed_starts) {}
 
   void start(const Call<api::StartResource>& call);
   void stop(const Call<api::StopResource>& call);
@@ -44,6 +49,7 @@ class PacemakerRequests {
   CoreRequests& core_;
   port::Hypervisor& hypervisor_;
   Inspections& inspections_;
+  FailedStarts& failed_starts_;
   // Being described or inspected, and not with the core yet. A stop ends them.
   std::map<Ticket, Start> starts_;
 };

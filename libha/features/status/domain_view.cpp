@@ -1,7 +1,6 @@
 #include "libha/features/status/domain_view.hpp"
 
 #include <algorithm>
-#include <set>
 #include <string_view>
 #include <tuple>
 #include <utility>
@@ -13,6 +12,7 @@
 #include "libha/features/guests/guest_names.hpp"
 #include "libha/features/health/health_views.hpp"
 #include "libha/features/status/host_problems.hpp"
+#include "libha/features/status/operations.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -31,31 +31,23 @@ std::optional<api::MaintenanceOrder> shown_maintenance(const std::optional<Maint
   return api::MaintenanceOrder{word->on, word->restart, word->since, input::as_utf8(word->by)};
 }
 
-std::set<HostId> unheard_hosts(const std::vector<core::HostView>& hosts) {
-  using enum core::HostState;
-  std::set<HostId> unheard;
-  for (const auto& view : hosts)
-    if (const auto state = view.judged.state;
-        state == suspect || state == unknown || state == dead || state == daemon_down)
-      unheard.insert(view.host);
-  return unheard;
-}
-
-std::optional<api::GuestCondition> guest_condition(const core::GuestView& view,
-                                                   api::GuestState state,
-                                                   const std::set<HostId>& unheard) {
-  if (state == api::GuestState::running && unheard.contains(view.owner))
-    return api::GuestCondition::unconfirmed;
-  if (state == api::GuestState::stopped && view.entry.wanted == Wanted::running)
-    return api::GuestCondition::down;
-  return std::nullopt;
-}
-
+// A planned reboot is on record as a recovery too.
 std::optional<api::NewestRecovery> newest_recovery(const Sight& sight, const Names& names) {
-  const auto* recovery = sight.loop.book().last();
-  if (recovery == nullptr) return std::nullopt;
-  return api::NewestRecovery{recovery->id, names.host_name(recovery->victim()), recovery->finished,
-                             recovery->steps.size()};
+  const auto all = sight.loop.book().grounded();
+  const auto found = std::find_if(all.rbegin(), all.rend(), [](const runtime::Recovery* one) {
+    return std::ranges::none_of(one->steps,
+                                [](const auto& step) { return step.step == core::Step::planned; });
+  });
+  if (found == all.rend()) return std::nullopt;
+  const auto& recovery = **found;
+  return api::NewestRecovery{recovery.id, names.host_name(recovery.victim()), recovery.finished,
+                             recovery.steps.size()};
+}
+
+std::optional<WallTime> restart_time(const GuestEntry& entry) {
+  const bool has_restarted = entry.phase == GuestPhase::holding && !entry.recovery.is_zero() &&
+                             !(entry.manager == Manager::pacemaker && entry.failures > 0);
+  return has_restarted ? std::optional(entry.since) : std::nullopt;
 }
 
 }  // namespace
@@ -67,10 +59,8 @@ RenderedDomain DomainView::render(const StatusContext& sight) {
   const auto hosts = member.hosts(now);
   keep_guests(sight);
   keep_loads(sight, hosts);
-  LostGuests lost;
-  const auto guests = guest_list(sight, hosts, lost);
+  const auto guests = guest_list(sight);
   auto found = domain_problems(sight);
-  lost.add_problems(sight, found);
   RenderedDomain rendered;
   for (auto& problem : found) rendered.problems.push_back(rated(sight, std::move(problem)));
   std::ranges::stable_sort(rendered.problems, {}, &site::Problem::severity);
@@ -91,7 +81,9 @@ RenderedDomain DomainView::render(const StatusContext& sight) {
                            .tolerated = sight.tolerated,
                            .migrations = migrations_,
                            .recovery = newest_recovery(sight, names),
-                           .hosts = host_list(sight, hosts)};
+                           .hosts = host_list(sight, hosts),
+                           .spare_hosts = spare_hosts(sight),
+                           .operations = all_operations(sight, to_run_)};
   for (const auto& problem : rendered.problems)
     fields.problems.push_back(site::rated_problem(problem));
   rendered.fields = site::serialized_fields(fields) + guests;
@@ -104,6 +96,7 @@ void DomainView::keep_guests(const Sight& sight) {
   const Names names(sight.config, member);
   guests_.clear();
   guest_counts_.clear();
+  to_run_.clear();
   migrations_.clear();
   for (auto& view : guests_by_name(sight)) {
     auto& entry = view.entry;
@@ -114,7 +107,8 @@ void DomainView::keep_guests(const Sight& sight) {
                                  .wanted = entry.wanted,
                                  .manager = entry.manager,
                                  .memory_mib = entry.memory_kib / 1024,
-                                 .vcpus = entry.vcpus};
+                                 .vcpus = entry.vcpus,
+                                 .restarted_ms = restart_time(entry)};
     if (entry.hand_over && view.owner != kNoHost) {
       const bool arrives = entry.phase == GuestPhase::claimed_incoming;
       migrations_.push_back({.guest = guest.name,
@@ -125,6 +119,7 @@ void DomainView::keep_guests(const Sight& sight) {
     auto head = boost::json::serialize(mapping::write(guest));
     head.erase(head.rfind(api::word_of(guest.state)));
     ++guest_counts_[view.owner];
+    if (entry.wanted == Wanted::running) ++to_run_[view.owner];
     guests_.push_back({std::move(view), std::move(head)});
   }
 }
@@ -144,10 +139,8 @@ void DomainView::keep_loads(const Sight& sight, const std::vector<core::HostView
 }
 
 // As a field that follows others.
-std::string DomainView::guest_list(const Sight& sight, const std::vector<core::HostView>& hosts,
-                                   LostGuests& lost) {
+std::string DomainView::guest_list(const Sight& sight) {
   using api::GuestState;
-  const auto unheard = unheard_hosts(hosts);
   std::string list = "," + site::serialized_key(&api::LiveDomain::guests) + "[";
   list.reserve(guests_.empty() ? 0 : guests_.size() * (guests_.front().head.size() + 32));
   for (auto& guest : guests_) {
@@ -158,12 +151,11 @@ std::string DomainView::guest_list(const Sight& sight, const std::vector<core::H
     }
     auto state = guest_state(sight, view);
     if (state == GuestState::incoming) state = GuestState::migrating;
-    lost.note(view, state);
     guest.down = view.entry.wanted == Wanted::running && state != GuestState::running &&
                  state != GuestState::migrating && state != GuestState::unknown;
     list.append(&guest == &guests_.front() ? "" : ",").append(guest.head);
     list.append(api::word_of(state));
-    if (const auto condition = guest_condition(view, state, unheard))
+    if (const auto condition = guest_condition(sight, view, state))
       list.append("\",")
           .append(site::serialized_key(&api::DomainGuest::condition))
           .append("\"")

@@ -38,8 +38,7 @@ class DomainView {
 
   void keep_guests(const Sight& sight);
   void keep_loads(const Sight& sight, const std::vector<core::HostView>& hosts);
-  std::string guest_list(const Sight& sight, const std::vector<core::HostView>& hosts,
-                         LostGuests& lost);
+  std::string guest_list(const Sight& sight);
   [[nodiscard]] std::vector<api::DomainHost> host_list(
       const Sight& sight, const std::vector<core::HostView>& hosts) const;
   [[nodiscard]] site::Problem rated(const Sight& sight, wire::ShownProblem problem) const;
@@ -48,6 +47,7 @@ class DomainView {
   std::optional<std::uint64_t> board_revision_;
   std::vector<KeptGuest> guests_;  // by name
   std::map<HostId, std::size_t> guest_counts_;
+  std::map<HostId, std::size_t> to_run_;  // of these
   std::vector<api::DomainMigration> migrations_;
 
   std::optional<Instant> loads_read_;

@@ -66,8 +66,9 @@ std::string guests_text(const std::vector<api::Guest>& guests) {
   std::uint64_t down = 0;
   for (const auto& guest : guests) {
     ++states[api::word_of(guest.state)];
-    if (guest.wanted == Wanted::running && guest.state != api::GuestState::running &&
-        guest.state != api::GuestState::migrating)
+    if (guest.condition == api::GuestCondition::down ||
+        (guest.wanted == Wanted::running && guest.state != api::GuestState::running &&
+         guest.state != api::GuestState::migrating))
       ++down;
   }
   std::string text = head("wardom_guests", "gauge", "Protected guests of the domain by state.");
@@ -151,7 +152,8 @@ std::string Metrics::text(const api::Status& all) const {
     text += "wardom_recoveries_total{" + label("proof", proof) + "} " + std::to_string(count) +
             "\n";
   text += head("wardom_guest_failures_total", "counter",
-               "New starts of guests that had failed on this host while it lived.");
+               "New starts of guests that had failed on this host while it lived, also those "
+               "that are left to Pacemaker.");
   text += "wardom_guest_failures_total " + std::to_string(restarted_) + "\n";
   text += head("wardom_decision_seconds", "histogram", "From a host's last sign to its verdict.");
   text += decided_.text("wardom_decision_seconds");

@@ -6,6 +6,8 @@
 #include <string>
 #include <variant>
 
+#include "libha/api/trial_guest.hpp"
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/features/health/health_intake.hpp"
@@ -37,6 +39,16 @@ wire::RunState run_state_of(const core::GuestSeen* seen) {
 
 bool held_in_this_boot(const core::Member& member, const GuestEntry& entry) {
   return entry.phase == GuestPhase::holding && entry.holder == member.incarnation();
+}
+
+std::vector<std::string> running_unprotected(const core::Member& member) {
+  const auto ids = member.protected_guests();
+  const std::set<GuestId> left_out(ids.begin(), ids.end());
+  std::vector<std::string> names;
+  for (const auto& [guest, seen] : member.all_seen_here())
+    if (core::runs(&seen) && !left_out.contains(guest) && seen.name != api::kTrialGuest)
+      names.push_back(seen.name);
+  return names;
 }
 
 bool polled_lately(const core::PowerEvidence& power, const Timing& timing, Instant now) {
@@ -76,6 +88,8 @@ void Overview::every_second(const core::Member& member, Instant now) {
         held_in_this_boot(member, entry) && core::goes_on(seen) && seen->process.pid > 0)
       running[entry.guest] = seen->process.pid;
   qemus_.look(running, now);
+  if (member.ready() && member.reads_all() && member.hypervisor_answers())
+    unprotected_ = running_unprotected(member);
   std::map<HostId, Instant> missing;
   if (member.level() >= kSecondLevel && reports_.in_ring(self_))
     for (const HostId host : reports_.unreported(member, now))
@@ -104,6 +118,8 @@ wire::HostReport Overview::own_report(const StatusContext& sight, bool decides) 
   const auto& member = sight.loop.member();
   wire::HostReport report;
   report.with_ids = member.level() >= kThirdLevel;
+  report.with_commands = member.level() >= kFourthLevel;
+  if (report.with_commands) report.unprotected = unprotected_;
   for (auto& problem : own_problems(sight))
     if (problem.scope == wire::ProblemScope::host ||
         (decides && problem.scope == wire::ProblemScope::domain))

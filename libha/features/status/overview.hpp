@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <span>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -34,12 +35,18 @@ class Overview {
   void on_beat(const Beat& beat, Instant now) { flaps_.on_beat(beat, now); }
   void on_report(const wire::HostReport& report);
   void every_second(const core::Member& member, Instant now);
+  // What other hosts repeat every few seconds may not have arrived yet.
+  bool has_just_started(Instant now) const {
+    return !started_ || now - *started_ < HostReports::kReportTimeout;
+  }
   // publish() is to follow the next turn.
   bool due() const { return due_; }
   // Sends the own report, if it has changed or somebody lacks it.
   void publish(const StatusContext& sight);
 
   const HostReports& reports() const { return reports_; }
+  // The guests that run on this host without protection, as it reports them.
+  const std::vector<std::string>& unprotected() const { return unprotected_; }
   // Of a guest that its host holds; nullopt: nothing to add to what this host knows anyway.
   std::optional<wire::RunState> run_state(const Sight& sight, const core::GuestView& guest) const;
   // A current reading of that host's BMC, by any host.
@@ -64,6 +71,7 @@ class Overview {
   QemuWatch qemus_;
   std::optional<Instant> started_;
   std::map<HostId, Instant> unreported_since_;
+  std::vector<std::string> unprotected_;
   bool due_{false};
 };
 

@@ -1,23 +1,31 @@
 #include "libha/features/status/problems.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
-#include <set>
 #include <string>
+#include <system_error>
 #include <tuple>
 #include <utility>
 
+#include "libha/api/trial_guest.hpp"
 #include "libha/base/text/join.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/core/member/member_status.hpp"
+#include "libha/core/placement/capacity.hpp"
 #include "libha/features/balance/balance_views.hpp"
+#include "libha/features/guests/pacemaker_settings.hpp"
+#include "libha/features/guests/placement_remedy.hpp"
 #include "libha/features/guests/rule_status.hpp"
 #include "libha/features/health/health_intake.hpp"
 #include "libha/features/health/health_views.hpp"
 #include "libha/features/migration/tls_views.hpp"
 #include "libha/features/problems/catalogue/wording.hpp"
+#include "libha/features/status/down_problems.hpp"
+#include "libha/features/status/foresight.hpp"
 #include "libha/features/status/host_problems.hpp"
 #include "libha/features/status/link_problems.hpp"
+#include "libha/features/status/operations.hpp"
 #include "libha/features/status/overview.hpp"
 #include "libha/wire/released_text.hpp"
 
@@ -65,10 +73,16 @@ void add_key_problems(const Sight& sight, Problems& list) {
 
 void add_room_problems(const StatusContext& sight, Problems& list) {
   constexpr std::size_t kMostNamed = 5;
-  for (const auto& [host, guests] : sight.unplaced)
+  const auto& member = sight.loop.member();
+  for (const auto& [host, guests] : sight.unplaced) {
+    if (member.is_silent(host, sight.loop.now().at)) continue;  // `guest-down` says that
     list.push_back({"no-room-after-failure"_problem,
                     core::about(host),
                     {{"names", some_names(guests, kMostNamed)}}});
+    if (const auto* first = sight.foresight ? sight.foresight->first_unplaced(host) : nullptr)
+      set_placement_remedy(list.back(), first->seeker, first->place, member.capacity().groups(),
+                           true);
+  }
   const auto wanted = sight.config.placement.policy.tolerate;
   if (const auto present = sight.tolerated.value_or(wanted); present < wanted)
     list.push_back(
@@ -113,9 +127,43 @@ std::vector<ShownProblem> shown_problems(const Sight& sight, const Problems& lis
   return shown;
 }
 
+// A trial placement for each, so only for the first few.
+void add_placement_remedies(const Sight& sight, Problems& list) {
+  const auto& member = sight.loop.member();
+  int trials_left = 4;
+  for (auto& problem : list) {
+    const bool runs = problem.id == "guest-cannot-leave"_problem &&
+                      problem.parts == std::vector{"guest-cannot-leave/room"_problem};
+    if ((!runs && problem.id != "guest-fits-nowhere"_problem) || trials_left-- <= 0) continue;
+    const auto guest = member.guest_called(problem.about.guests.at(0));
+    if (!guest) continue;
+    const auto place = member.place_for(guest->entry, kNoHost, sight.loop.now().at);
+    if (place.target != kNoHost) continue;
+    // It could not start elsewhere either.
+    std::erase_if(problem.arguments, [](const core::Argument& one) {
+      return one.name == "may_restart" || one.name == "local_disks";
+    });
+    const auto& capacity = member.capacity();
+    set_placement_remedy(problem, capacity.seeker(guest->entry, guest->entry), place,
+                         capacity.groups(), runs);
+  }
+}
+
+// The service whose restart ends a problem of libvirt.
+void add_libvirt_service(Problems& list) {
+  std::error_code absent;
+  for (auto& problem : list)
+    if (problem.id.name == ("libvirt-silent"_problem).name ||
+        problem.id == "hook-not-called"_problem)
+      problem.arguments.emplace_back(
+          "libvirtd", std::filesystem::exists("/run/libvirt/virtqemud-sock", absent) ? "virtqemud"
+                                                                                     : "libvirtd");
+}
+
 Problems found_here(const StatusContext& sight) {
   Problems list;
   add_core_problems(sight, list);
+  add_placement_remedies(sight, list);
   list.insert(list.end(), sight.problems.begin(), sight.problems.end());
   if (sight.nodes != nullptr)
     for (auto& finding : sight.nodes->findings()) list.push_back(std::move(finding));
@@ -126,6 +174,12 @@ Problems found_here(const StatusContext& sight) {
   if (sight.overview != nullptr) sight.overview->add_own_problems(sight, list);
   add_keeper_problems(sight, list);
   if (sight.health != nullptr) sight.health->add_problems(sight, list);
+  add_ignored_settings(sight, list);
+  add_libvirt_service(list);
+  std::erase_if(list, [](const core::Problem& one) {
+    return one.id == "unprotected-guest-stays"_problem &&
+           one.about == core::about_guest(api::kTrialGuest);
+  });
   return list;
 }
 
@@ -143,10 +197,16 @@ class Merge {
       list_.push_back(std::move(problem));
   }
 
-  // The domain as a whole, then hosts, then guests.
+  [[nodiscard]] const std::vector<ShownProblem>& list() const { return list_; }
+
+  // The guests that are down, the domain as a whole, then hosts, then other guests.
   std::vector<ShownProblem> sorted() && {
-    std::ranges::sort(list_, {}, [](const ShownProblem& one) {
-      const int rank = !one.guests.empty() ? 2 : static_cast<int>(!one.hosts.empty());
+    std::ranges::sort(list_, {}, [this](const ShownProblem& one) {
+      const auto* entry = sight_.words->find(one.id);
+      const bool is_down = entry != nullptr && entry->explains_downtime && !one.guests.empty();
+      const int rank = is_down               ? -1
+                       : !one.guests.empty() ? 2
+                                             : static_cast<int>(!one.hosts.empty());
       return std::tuple<int, std::string_view, std::string_view, std::string_view>(
           rank, one.where, one.what, one.remedy);
     });
@@ -171,18 +231,27 @@ class Merge {
 }  // namespace
 
 std::vector<ShownProblem> own_problems(const StatusContext& sight) {
-  return shown_problems(sight, found_here(sight));
+  auto shown = shown_problems(sight, found_here(sight));
+  auto down = unnamed_down_guests(sight, shown);
+  shown.insert(shown.begin(), down.begin(), down.end());
+  return shown;
 }
 
 std::vector<ShownProblem> domain_problems(const StatusContext& sight) {
   const auto now = sight.loop.now().at;
   const auto& member = sight.loop.member();
   auto found = found_here(sight);
+  // The other hosts' silence follows from it, and the usual remedies would do harm.
+  if (!found.empty() && found.front().id == "host-removed"_problem)
+    return {Names(sight).show(found.front())};
   add_link_problems(sight, found);
   add_health_problems(sight, found);
   add_balance_problems(sight, found);
   add_rule_problems(sight, found);
   if (sight.overview != nullptr) sight.overview->add_observed_problems(sight, found);
+  if (sight.overview != nullptr && sight.overview->has_just_started(now))
+    for (auto& problem : found)
+      if (problem.id == "config-differs"_problem) problem.id = "config-differs/early"_problem;
   const auto own = shown_problems(sight, found);
   Merge merge(sight);
   for (const auto& problem : own)
@@ -202,33 +271,22 @@ std::vector<ShownProblem> domain_problems(const StatusContext& sight) {
                     {"report-truncated"_problem, core::about(host), {{"count", report->omitted}}}),
                 host);
   }
-  return std::move(merge).sorted();
+  for (auto& problem : unnamed_down_guests(sight, merge.list()))
+    merge.add(std::move(problem), sight.self.id);
+  auto all = std::move(merge).sorted();
+  attribute_to_operations(sight, all);
+  return all;
 }
 
-void LostGuests::note(const core::GuestView& view, api::GuestState state) {
-  const auto& entry = view.entry;
-  if (state == api::GuestState::lost && entry.wanted == Wanted::running &&
-      entry.manager == Manager::wardom)
-    names_[view.recorded_on].push_back(entry.name);
-}
-
-void LostGuests::add_problems(const Sight& sight, std::vector<ShownProblem>& problems) const {
-  if (names_.empty()) return;
-  std::set<std::string> told;
-  for (const auto& problem : problems)
-    if (!problem.is_note() && problem.guests.size() == 1) told.insert(problem.guests.front());
-  const Names names(sight);
-  for (const auto& host : sight.loop.member().hosts(sight.loop.now().at)) {
-    const auto state = host.judged.state;
-    const bool well = state == core::HostState::alive || state == core::HostState::maintenance ||
-                      state == core::HostState::left;
-    if (!well || !names_.contains(host.host)) continue;
-    auto untold = names_.at(host.host);
-    std::erase_if(untold, [&](const std::string& name) { return told.contains(name); });
-    if (untold.empty()) continue;
-    problems.push_back(
-        names.show({"guest-lost"_problem, core::about_guests(untold), {{"last_host", host.host}}}));
-  }
+std::vector<api::Problem> problem_list(const std::vector<ShownProblem>& all, bool notes,
+                                       const std::string& about) {
+  std::vector<api::Problem> list;
+  for (const auto& one : all)
+    if (one.is_note() == notes && (about.empty() || std::ranges::count(one.hosts, about) > 0 ||
+                                   std::ranges::count(one.guests, about) > 0))
+      list.push_back({one.id, one.check, one.what, one.where, one.remedy, one.hosts, one.guests,
+                      one.commands, one.operation});
+  return list;
 }
 
 }  // namespace wardom::daemon

@@ -6,13 +6,16 @@
 #include <tuple>
 
 #include "libha/api/policy/syntax.hpp"
+#include "libha/core/member/down_guests.hpp"
 #include "libha/features/guests/guest_names.hpp"
 #include "libha/features/guests/guest_rules.hpp"
 #include "libha/features/health/health_views.hpp"
 #include "libha/features/pacemaker/pacemaker_desk.hpp"
 #include "libha/features/proof_text.hpp"
 #include "libha/features/request_parts.hpp"
+#include "libha/features/status/foresight.hpp"
 #include "libha/features/status/host_problems.hpp"
+#include "libha/features/status/operations.hpp"
 #include "libha/features/status/overview.hpp"
 #include "libha/features/status/problems.hpp"
 #include "libha/features/migration/tls_views.hpp"
@@ -27,17 +30,6 @@ namespace {
 using api::GuestState;
 
 double seconds(std::uint32_t ms) { return ms / 1000.0; }
-
-// Of the problems, or of the notes; of all, or of those about one host or guest.
-std::vector<api::Problem> problem_list(const std::vector<wire::ShownProblem>& all, bool notes,
-                                       const std::string& about = {}) {
-  std::vector<api::Problem> list;
-  for (const auto& one : all)
-    if (one.is_note() == notes && (about.empty() || std::ranges::count(one.hosts, about) > 0 ||
-                                   std::ranges::count(one.guests, about) > 0))
-      list.push_back({one.id, one.check, one.what, one.where, one.remedy, one.hosts, one.guests});
-  return list;
-}
 
 api::Profile profile_object(const Sight& sight) {
   const auto& geometry = sight.geometry;
@@ -81,20 +73,22 @@ api::Guest guest_object(const Sight& sight, const Names& names, const core::Gues
   const auto response_to = [&](Failure kind) {
     return core::response_to(kind, entry, sight.config.guests.failures);
   };
+  const auto state = guest_state(sight, view);
   return {.name = entry.name,
           .uuid = entry.guest,
           .owner = names.host_name(view.owner),
-          .state = guest_state(sight, view),
+          .state = state,
           .generation = entry.generation,
           .manager = entry.manager,
           .priority = entry.priority,
           .wanted = entry.wanted,
           .isolation = entry.isolation.value_or(sight.config.isolation.response),
           .isolation_from = entry.isolation ? "guest" : "wardom.toml",
-          .failures = entry.failures,
+          .failures = entry.manager == Manager::wardom ? entry.failures : std::uint16_t{0},
           .on_crash = response_to(Failure::crash),
           .on_io_error = response_to(Failure::io_error),
-          .on_shutdown = response_to(Failure::shutdown)};
+          .on_shutdown = response_to(Failure::shutdown),
+          .condition = guest_condition(sight, view, state)};
 }
 
 std::optional<std::int64_t> ms_of(const std::optional<Duration>& time) {
@@ -181,6 +175,10 @@ std::vector<std::vector<std::string>> split_groups(const Names& names, const cor
   return groups;
 }
 
+std::optional<unsigned> spare_hosts(const StatusContext& sight) {
+  return sight.foresight == nullptr ? std::nullopt : sight.foresight->spare_hosts();
+}
+
 std::optional<api::Disarmed> disarmed_object(const core::Member& member) {
   const auto off = member.disarmed();
   if (!off) return std::nullopt;
@@ -197,9 +195,26 @@ GuestState guest_state(const Sight& sight, const core::GuestView& view) {
   if (held && sight.overview != nullptr)
     if (const auto state = sight.overview->run_state(sight, view))
       word = *state == wire::RunState::hung ? GuestState::hung : state_of(running_of(*state));
+  if (word == GuestState::running && sight.loop.member().is_silent(view.owner, sight.loop.now().at))
+    return GuestState::unknown;
   // After post-copy's switch only the source's half is paused.
   const bool post_copy = entry.hand_over && entry.hand_over->post_copy != PostCopy::no;
   return post_copy && word == GuestState::paused ? GuestState::migrating : word;
+}
+
+std::optional<api::GuestCondition> guest_condition(const Sight& sight, const core::GuestView& view,
+                                                   GuestState state) {
+  const auto& entry = view.entry;
+  const auto now = sight.loop.now().at;
+  const auto& member = sight.loop.member();
+  const bool has_failed = core::has_failed_under_pacemaker(entry);
+  if (state == GuestState::stopped && (entry.wanted == Wanted::running || has_failed))
+    return api::GuestCondition::down;
+  const bool lacks_daemon = state == GuestState::running &&
+                            member.host_state(view.owner, now) == core::HostState::daemon_down;
+  if (lacks_daemon || (state == GuestState::unknown && member.is_silent(view.owner, now)))
+    return api::GuestCondition::unconfirmed;
+  return std::nullopt;
 }
 
 GuestState state_known_here(const Sight& sight, const core::GuestView& view) {
@@ -227,13 +242,12 @@ api::Status status(const StatusContext& sight) {
   const auto& member = sight.loop.member();
   const Names names(sight.config, member);
   std::vector<api::Guest> guests;
-  auto found = domain_problems(sight);
-  LostGuests lost;
+  const auto found = domain_problems(sight);
+  std::map<HostId, std::size_t> to_run;
   for (const auto& view : guests_by_name(sight)) {
     guests.push_back(guest_object(sight, names, view));
-    lost.note(view, guests.back().state);
+    if (view.entry.wanted == Wanted::running) ++to_run[view.owner];
   }
-  lost.add_problems(sight, found);
   return {.domain = sight.config.find_domain(sight.self.domain)->name,
           .self = sight.self.name,
           .now_ms = now.wall,
@@ -262,7 +276,9 @@ api::Status status(const StatusContext& sight) {
           .migration_tls = tls_status(sight),
           .volume_write_ms = ms_of(sight.loop.pace().volume_write()),
           .reports_waiting = {sight.reports_waiting.begin(), sight.reports_waiting.end()},
-          .refused = refusals_of(sight.loop.refusals())};
+          .refused = refusals_of(sight.loop.refusals()),
+          .spare_hosts = spare_hosts(sight),
+          .operations = all_operations(sight, to_run)};
 }
 
 std::vector<api::Host> host_list(const Sight& sight) {

@@ -14,9 +14,13 @@ namespace wardom::daemon {
 
 std::optional<api::Power> power_word(core::Power power);
 std::vector<std::vector<std::string>> split_groups(const Names& names, const core::Member& member);
+std::optional<unsigned> spare_hosts(const StatusContext& sight);
 std::optional<api::Disarmed> disarmed_object(const core::Member& member);
 // One word for people, with what the guest's host reports of it.
 api::GuestState guest_state(const Sight& sight, const core::GuestView& view);
+// `state`: its guest_state().
+std::optional<api::GuestCondition> guest_condition(const Sight& sight, const core::GuestView& view,
+                                                   api::GuestState state);
 // For whoever acts on it: as libvirt says for own guests, as the tables say for others'.
 api::GuestState state_known_here(const Sight& sight, const core::GuestView& view);
 

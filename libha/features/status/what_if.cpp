@@ -12,6 +12,7 @@
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/features/access/redaction.hpp"
 #include "libha/features/guests/guest_names.hpp"
+#include "libha/features/guests/placement_remedy.hpp"
 #include "libha/features/timeline/history/plain_words.hpp"
 
 namespace wardom::daemon {
@@ -39,6 +40,7 @@ Result<WhatIfScene> what_if_scene(const Sight& sight, const std::vector<std::str
   if (!member.ready()) return failure("the state volume is not read yet; see `wardomctl status`");
   WhatIfScene scene{hosts, !member.disarmed().has_value(),
                     member.capacity().recovery_scene({lost.begin(), lost.end()}, now)};
+  scene.groups = member.capacity().groups();
   for (const auto& view : guests_by_name(sight))
     if (view.entry.manager == Manager::pacemaker && lost.contains(view.owner))
       scene.placed_by_pacemaker.push_back(view.entry.name);
@@ -61,6 +63,11 @@ api::WhatIf what_if(const WhatIfScene& scene, const Names& names, bool in_full) 
                          .more_rejected = place.rejected.size() - listed};
     for (const auto& no : std::span(place.rejected).first(listed))
       guest.rejected.push_back({names.host_text(no.host), core::to_text(no, seeker)});
+    if (place.target == kNoHost) {
+      core::Problem problem{"no-room-after-failure/remedy-only"_problem};
+      set_placement_remedy(problem, seeker, place, scene.groups, true);
+      guest.do_ = names.show(problem).remedy;
+    }
     result.guests.push_back(std::move(guest));
   }
   return result;

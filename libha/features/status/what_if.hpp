@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "libha/core/placement/capacity.hpp"
+#include "libha/core/placement/groups.hpp"
 #include "libha/features/request_parts.hpp"
 #include "libha/features/status/views.hpp"
 
@@ -25,6 +26,7 @@ struct WhatIfScene {
   bool armed{true};
   core::RecoveryScene recovery{};
   std::vector<std::string> placed_by_pacemaker{};
+  core::GuestGroups groups{};
 };
 
 Result<WhatIfScene> what_if_scene(const Sight& sight, const std::vector<std::string>& hosts);

@@ -3,12 +3,16 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <optional>
 #include <vector>
 
+#include "libha/api/guest_state_text.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/features/health/health_views.hpp"
 #include "libha/features/pacemaker/pacemaker_desk.hpp"
 #include "libha/features/proof_text.hpp"
+#include "libha/features/status/problems.hpp"
+#include "libha/features/status/why_answer.hpp"
 #include "libha/features/timeline/history/incident.hpp"
 #include "libha/features/timeline/history/observation.hpp"
 #include "libha/features/timeline/history/plain_words.hpp"
@@ -35,6 +39,22 @@ std::vector<const runtime::Recovery*> newest_recoveries(const Sight& sight, Conc
   return found;
 }
 
+std::vector<const runtime::Recovery*> recoveries_of(const Sight& sight, HostId host) {
+  return newest_recoveries(sight, [&](const auto& one) { return one.victim() == host; });
+}
+
+std::vector<const runtime::Recovery*> recoveries_of(const Sight& sight, GuestId guest) {
+  return newest_recoveries(sight, [&](const auto& one) {
+    return std::ranges::find(one.steps, guest, &wire::StepMessage::guest) != one.steps.end();
+  });
+}
+
+template <class Id>
+const runtime::Recovery* last_recovery(const Sight& sight, Id id) {
+  const auto all = recoveries_of(sight, id);
+  return all.empty() ? nullptr : all.back();
+}
+
 runtime::Fact cause_fact(const runtime::Recovery& recovery, const history::Incident& incident) {
   return {*recovery.grounded, "timeline",
           "recovery " + to_hex(recovery.id).substr(0, 12) + " of " +
@@ -47,8 +67,7 @@ Facts facts_about(const Sight& sight, HostId host) {
   if (sight.pacemaker != nullptr)
     for (const auto& alert : sight.pacemaker->alerts(host))
       facts.push_back({alert.at, "pacemaker", alert.text});
-  const auto its_own = [&](const runtime::Recovery& one) { return one.victim() == host; };
-  for (const auto* recovery : newest_recoveries(sight, its_own))
+  for (const auto* recovery : recoveries_of(sight, host))
     facts.push_back(cause_fact(*recovery, history::incident_of(book, *recovery)));
   return facts;
 }
@@ -61,33 +80,22 @@ bool concerns_guests(const wire::StepMessage& step) {
          any_of(storage_lost, storage_back, no_volume, kill, reset, last_write, last_heard);
 }
 
-std::string down_text(const std::string& name, const history::Outage& outage) {
-  const auto bound = outage.since.bound;
-  return name + " was down for " +
-         (bound == history::Bound::exact     ? ""
-          : bound == history::Bound::at_most ? "at most "
-                                             : "at least ") +
-         core::seconds_text(std::chrono::milliseconds{outage.down_ms().value_or(0)}) +
-         ", counted from " + outage.since.what;
-}
-
 Facts facts_about(const Sight& sight, const core::GuestView& view) {
   const auto& book = sight.loop.book();
   const auto& entry = view.entry;
   Facts facts(book.about(entry.guest).begin(), book.about(entry.guest).end());
   for (const auto& event : book.events(view.owner))
     if (event.at >= entry.since && concerns_guests(event)) facts.push_back(fact_of(event));
-  const auto has_it = [&](const runtime::Recovery& one) {
-    return std::ranges::find(one.steps, entry.guest, &wire::StepMessage::guest) != one.steps.end();
-  };
-  for (const auto* recovery : newest_recoveries(sight, has_it)) {
+  for (const auto* recovery : recoveries_of(sight, entry.guest)) {
     const auto incident = history::incident_of(book, *recovery);
     for (const auto* step : incident.steps)
       if (concerns_guests(*step)) facts.push_back(fact_of(*step));
     facts.push_back(cause_fact(*recovery, incident));
     for (const auto& outage : incident.guests)
       if (outage.guest == entry.guest && outage.until)
-        facts.push_back({*outage.until, "timeline", down_text(entry.name, outage)});
+        facts.push_back(
+            {*outage.until, "timeline",
+             entry.name + " " + outage.down_text() + ", counted from " + outage.since.what});
   }
   return facts;
 }
@@ -98,8 +106,11 @@ std::vector<api::WhyFact> chain_of(const Sight& sight, const Names& names, Facts
   std::ranges::stable_sort(facts, {}, &runtime::Fact::at);
   std::vector<api::WhyFact> chain;
   const auto add = [&](const runtime::Fact& fact) {
+    const bool is_name = fact.source == to_text(history::Observation::unprotected);
     chain.push_back({fact.at, names.host_text(fact.teller == kNoHost ? sight.self.id : fact.teller),
-                     fact.source, history::in_plain_words(names.in_text(fact.what))});
+                     fact.source,
+                     is_name ? history::unprotected_text(fact.what)
+                             : history::without_internal_terms(names.in_text(fact.what))});
   };
   for (auto at = facts.begin(); at != facts.end(); ++at) {
     const auto same_time = std::ranges::lower_bound(facts, at->at, {}, &runtime::Fact::at);
@@ -109,9 +120,21 @@ std::vector<api::WhyFact> chain_of(const Sight& sight, const Names& names, Facts
   return chain;
 }
 
+// Of a guest that is not protected, Wardom knows only the problems and notes that name it.
+std::optional<api::Why> about_unprotected(const StatusContext& sight, const std::string& name) {
+  const auto all = domain_problems(sight);
+  auto problems = problem_list(all, false, name);
+  if (problems.empty()) problems = problem_list(all, true, name);
+  std::erase_if(problems,
+                [&](const auto& one) { return std::ranges::count(one.guests, name) == 0; });
+  if (problems.empty()) return std::nullopt;
+  return api::Why{name, api::WhyKind::guest,          "unprotected",
+                  {},   {name + " is not protected"}, problems};
+}
+
 }  // namespace
 
-Result<api::Why> why(const Sight& sight, const api::WhyRequest& request) {
+Result<api::Why> why(const StatusContext& sight, const api::WhyRequest& request) {
   const auto& about = request.about;
   const auto now = sight.loop.now();
   const auto& member = sight.loop.member();
@@ -123,18 +146,26 @@ Result<api::Why> why(const Sight& sight, const api::WhyRequest& request) {
       present.push_back({now.wall, "proof", proof_text(sight, view, now.at)});
     for (auto& fact : health_facts(sight, view.host))
       present.push_back({now.wall, "health", std::move(fact)});
-    return api::Why{about, api::WhyKind::host, core::to_text(view.judged.state),
-                    chain_of(sight, names, facts_about(sight, view.host), present)};
+    return api::Why{about,
+                    api::WhyKind::host,
+                    core::to_text(view.judged.state),
+                    chain_of(sight, names, facts_about(sight, view.host), present),
+                    answer_about(sight, view, last_recovery(sight, view.host)),
+                    problem_list(domain_problems(sight), false, about)};
   }
   if (const auto view = member.guest_called(about)) {
-    const auto& state = api::word_of(guest_state(sight, *view));
-    std::string text = "now: " + state;
+    const auto state = guest_state(sight, *view);
+    std::string text = "now: " + api::plain_state(state, guest_condition(sight, *view, state));
     text += view->owner == kNoHost ? ", and no host has it" : " on " + core::host_text(view->owner);
     if (!view->entry.reason.empty()) text += ": " + view->entry.reason;
-    return api::Why{
-        about, api::WhyKind::guest, state,
-        chain_of(sight, names, facts_about(sight, *view), {{now.wall, "volume", text}})};
+    return api::Why{about,
+                    api::WhyKind::guest,
+                    api::word_of(state),
+                    chain_of(sight, names, facts_about(sight, *view), {{now.wall, "volume", text}}),
+                    answer_about(sight, *view, last_recovery(sight, view->entry.guest)),
+                    problem_list(domain_problems(sight), false, view->entry.name)};
   }
+  if (auto known = about_unprotected(sight, about)) return *known;
   return failure("no host or protected guest is called \"" + about +
                  "\"; `wardomctl status` lists them");
 }

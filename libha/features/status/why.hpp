@@ -7,6 +7,6 @@
 
 namespace wardom::daemon {
 
-Result<api::Why> why(const Sight& sight, const api::WhyRequest& request);
+Result<api::Why> why(const StatusContext& sight, const api::WhyRequest& request);
 
 }  // namespace wardom::daemon

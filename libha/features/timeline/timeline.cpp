@@ -8,6 +8,7 @@
 
 #include "libha/features/pacemaker/pacemaker_desk.hpp"
 #include "libha/features/timeline/history/incident.hpp"
+#include "libha/features/timeline/history/observation.hpp"
 #include "libha/features/timeline/history/plain_words.hpp"
 
 namespace wardom::daemon {
@@ -36,7 +37,8 @@ api::RecoverySummary summary(const Names& names, const runtime::Recovery& recove
           .cause_text = describe(incident.cause),
           .proof = incident.proof,
           .first_sign = incident.first_sign(),
-          .finished = recovery.finished};
+          .finished = recovery.finished,
+          .unprotected = history::unprotected_guests(recovery)};
 }
 
 std::vector<api::GuestOutage> outages_of(const Sight& sight, const Names& names,
@@ -97,7 +99,10 @@ Result<api::Timeline> timeline(const Sight& sight, const api::TimelineRequest& r
   api::Timeline shown{summary(names, *recovery, incident), {}, outages_of(sight, names, incident)};
   for (const auto* step : incident.steps)
     shown.steps.push_back(step_object(step->at.ms - first.ms, names.host_name(step->teller),
-                                      step->step.text(), names.in_text(step->text)));
+                                      step->step.text(),
+                                      history::is(*step, history::Observation::unprotected)
+                                          ? history::unprotected_text(step->text)
+                                          : names.in_text(step->text)));
   add_alert_steps(sight, *recovery, first, shown.steps);
   return shown;
 }

@@ -69,6 +69,15 @@ TEST_CASE("an_exported_file_reads_back_whatever_the_names") {
   CHECK(file.guests[0].rules == guest.rules);
 }
 
+TEST_CASE("a_misspelled_value_is_shown_as_it_should_be") {
+  const auto refusal = [](const std::string& line) {
+    return parse_rules("[[guest]]\nname = \"g1\"\n" + line).problems.at(0).what;
+  };
+  CHECK_THAT(refusal("pinned = yes"), Catch::Contains("pinned = true"));
+  CHECK_THAT(refusal("pinned = \"no\""), Catch::Contains("pinned = false"));
+  CHECK_THAT(refusal("apart = \"db\""), Catch::Contains("apart = [\"db\"]"));
+}
+
 TEST_CASE("a_file_of_another_form_is_refused") {
   for (const char* text : {"[guest]\nname = \"g1\"", "guest = [1]", "[[guests]]", "[[guest]]",
                            "[[guest]]\nname = \"g1\"\nafter = \"g2\""})

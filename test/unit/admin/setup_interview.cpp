@@ -477,6 +477,14 @@ TEST_CASE_METHOD(Session, "swapped_bmcs_are_put_right_by_the_defaults") {
   CHECK_THAT(screen.str(), Contains("n2, as ADDRESS[:PORT], or none [bmc2]"));
 }
 
+TEST_CASE_METHOD(Session, "a_setting_typed_at_a_bmcs_prompt_keeps_the_answers") {
+  give_two_bmcs();
+  options.bmcs = {"n1=bmc0", "n2=bmc2", "n3=none"};
+  const auto config = config_in(typing({"--set bmc.session_timeout=3s", "bmc1", "", "", ""}));
+  CHECK(config.timing.bmc_timeout == std::chrono::seconds{3});
+  CHECK(config.find_host("n2")->bmc->address == "bmc2");
+}
+
 TEST_CASE_METHOD(Session, "an_address_of_another_machine_is_no_default") {
   give_two_bmcs();
   options.bmcs = {"n1=bmc0", "n2=bmc3", "n3=none"};

@@ -118,7 +118,8 @@ struct ApiFixture {
   ProtectionRequests protection{
       to_core, hypervisor, inspections,
       [this](const std::string& xml, const auto& answer) { check_disks(xml, answer); }};
-  PacemakerRequests resources{to_core, hypervisor, inspections};
+  FailedStarts failed_starts{[this] { return sight(); }, [](const core::Note&) {}};
+  PacemakerRequests resources{to_core, hypervisor, inspections, failed_starts};
   KeyRequests key_requests{[this] { return sight(); }, {}};
   QuorumRequests quorum_requests{to_core, {}};
 };

@@ -33,7 +33,7 @@ std::string path_of(const proc::Descriptor& file) {
 BmcWording wording_for(const BmcQuery& query) {
   constexpr const char* kCaFile = "the CA file";  // its path is that of a copy in memory
   if (!query.from_answers) return {.redfish = {.ca_file = kCaFile}};
-  const std::string again = "run setup again with --set ";
+  const std::string again = "try --set ";
   const auto of_host = again + "host." + query.host + ".bmc.";
   return {
       {.user = "the user",

@@ -160,7 +160,9 @@ api::RatedProblem rated_problem(const Problem& problem) {
           .domain = problem.domain,
           .hosts = utf8_list(problem.hosts),
           .guests = utf8_list(problem.guests),
-          .more_guests = problem.more_guests};
+          .more_guests = problem.more_guests,
+          .commands = problem.commands,
+          .operation = problem.operation};
 }
 
 }  // namespace wardom::site

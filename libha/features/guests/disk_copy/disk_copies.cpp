@@ -322,11 +322,10 @@ void DiskCopies::add_problems(const core::Member& member, Instant now,
     const auto view = member.guest_called(to_uuid(guest));
     if (!view || !is_stale_here(view->entry, member) || core::disk_host(view->entry) == kNoHost)
       continue;
-    std::string files;
+    core::Words files;
     for (const auto& path : stale.paths)
-      if (!used_by_another(member, guest, path))
-        files.append(files.empty() ? "'" : " '").append(path).append("'");
-    if (files.empty()) continue;
+      if (!used_by_another(member, guest, path)) files.words.push_back(path);
+    if (files.words.empty()) continue;
     const HostId current = view->entry.local_disks.host;
     problems.push_back({!runs_on_current_images(*view, member, now)
                             ? "stale-images/not-running"_problem

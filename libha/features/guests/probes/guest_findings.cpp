@@ -18,7 +18,8 @@ void add_guest_findings(const libvirt::LibvirtHypervisor& hypervisor, const core
   for (const auto& [guest, findings] : hypervisor.findings())
     if (const auto entry = held_here(member, self, guest))
       for (const auto& finding : findings)
-        problems.push_back({"guest-definition"_problem,
+        problems.push_back({finding.is_autostart ? "guest-definition/autostart"_problem
+                                                 : "guest-definition"_problem,
                             core::about_guest(entry->name),
                             {{"what", core::Phrase{finding.what, false}},
                              {"remedy", core::Phrase{finding.remedy, false}}},

@@ -25,8 +25,10 @@ needs::FormerHolders StartGuard::former_holders(const core::Member& member,
                                                 const GuestEntry& entry) const {
   needs::FormerHolders holders;
   for (const auto& holder : member.ended_holders(entry.guest)) {
-    // Outside a recovery, a lock from a living host is some tool's.
-    if (holder.yielded && entry.recovery.is_zero()) continue;
+    // Outside a recovery, a lock from a living host is some tool's. Pacemaker's start may come days
+    // after the failure.
+    if (holder.yielded && (entry.recovery.is_zero() || entry.manager == Manager::pacemaker))
+      continue;
     auto& addresses = holder.fence ? holders.fenced : holders.ended;
     for (const auto& store : holder.fence ? holder.fence->stores : std::vector<StoreKeys>{})
       addresses.insert(addresses.end(), store.keys.begin(), store.keys.end());

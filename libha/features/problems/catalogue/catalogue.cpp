@@ -29,8 +29,18 @@ Wording overlaid(Wording wording, const toml::table& table) {
 }
 
 Entry entry_of(const toml::table& table) {
-  Entry entry{table["more"].value_or(std::string()), table["page"].value_or(std::string()),
-              table["each_host"].value_or(false)};
+  const auto text = [&](const char* key) { return table[key].value_or(std::string()); };
+  const auto cause = text("caused_by");
+  Entry entry{text("meaning"),
+              text("consequence"),
+              text("advice"),
+              text("page"),
+              table["each_host"].value_or(false),
+              table["explains_downtime"].value_or(false),
+              cause == "downtime"          ? Cause::downtime
+              : cause == "restart"         ? Cause::restart
+              : cause == "reconfiguration" ? Cause::reconfiguration
+                                           : Cause::none};
   const auto usual = overlaid({}, table);
   entry.cases[""] = usual;
   for (const auto& [name, value] : table)

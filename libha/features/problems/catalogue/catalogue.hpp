@@ -1,6 +1,7 @@
 // What problems.toml says of each problem: its words, its severity and its check. Any thread.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <string>
@@ -20,10 +21,17 @@ struct Wording {
   wire::ProblemScope scope{wire::ProblemScope::host};
 };
 
+// What an operation may do to a host.
+enum class Cause : std::uint8_t { none, downtime, restart, reconfiguration };
+
 struct Entry {
-  std::string more{};
+  std::string meaning{};
+  std::string consequence{};
+  std::string advice{};
   std::string page{};  // of the manual
   bool each_host{false};
+  bool explains_downtime{false};
+  Cause caused_by{Cause::none};
   std::map<std::string, Wording, std::less<>> cases{};  // "" is the usual one
 };
 

@@ -1,7 +1,7 @@
 #include "libha/features/problems/catalogue/speaker.hpp"
 
 #include <algorithm>
-#include <optional>
+#include <iterator>
 #include <string_view>
 #include <utility>
 
@@ -31,21 +31,34 @@ class Sentences {
 
   [[nodiscard]] std::string text_of(const Wording& wording, std::string Wording::* field) {
     std::vector<std::string> parts;
-    parts.reserve(problem_.parts.size());
-    for (const auto part : problem_.parts)
-      parts.push_back(fill(speaker_.words->wording(part).*field, false).text);
-    parts_ = joined(parts, "; ");
-    return input::as_utf8(fill(wording.*field, false).text);
+    parts_ = {};
+    for (const auto id : problem_.parts) {
+      auto part = fill(speaker_.words->wording(id).*field, false);
+      parts.push_back(std::exchange(part.text, {}));
+      parts_.append(std::move(part));
+    }
+    parts_.text = joined(parts, "; ");
+    auto filled = fill(wording.*field, false);
+    commands_ = std::move(filled.commands);
+    return input::as_utf8(filled.text);
   }
+  // Of the last text.
+  [[nodiscard]] const std::vector<core::RemedyCommand>& commands() const { return commands_; }
 
  private:
   using Kind = core::Argument::Kind;
   struct Filled {
     std::string text{};
     bool complete{true};  // every argument was given
+    std::vector<core::RemedyCommand> commands{};
+
+    void append(Filled more) {
+      text += more.text;
+      std::ranges::move(more.commands, std::back_inserter(commands));
+    }
   };
 
-  // `in_command`: between backticks, where a name has to be one word for a shell.
+  // `in_command`: a name has to be one word for a shell.
   // NOLINTNEXTLINE(misc-no-recursion): as deep as the catalogue nests its braces
   [[nodiscard]] Filled fill(std::string_view pattern, bool in_command) const {
     Filled filled;
@@ -55,33 +68,70 @@ class Sentences {
         in_command = in_command != (pattern.front() == '`');
         filled.text += pattern.front();
       } else if (pattern[1] == '?') {
-        if (const auto part = fill(pattern.substr(2, length - 3), in_command); part.complete)
-          filled.text += part.text;
-      } else if (const auto value = value_of(pattern.substr(1, length - 2))) {
-        filled.text += in_command && !value->empty() ? shell_word(*value) : *value;
+        if (auto part = fill(pattern.substr(2, length - 3), in_command); part.complete)
+          filled.append(std::move(part));
       } else {
-        filled.complete = false;
+        const auto inner = pattern.substr(1, length - 2);
+        auto value =
+            inner.starts_with("$ ") ? command(inner.substr(2)) : value_of(inner, in_command);
+        filled.complete = filled.complete && value.complete;
+        filled.append(std::move(value));
       }
       pattern.remove_prefix(length);
     }
     return filled;
   }
 
+  // NOLINTNEXTLINE(misc-no-recursion): see fill()
+  [[nodiscard]] Filled command(std::string_view pattern) const {
+    const auto at = std::min(pattern.rfind(" @"), pattern.size());
+    auto filled = fill(pattern.substr(0, at), true);
+    const auto line = input::as_utf8(filled.text);
+    auto hosts =
+        at == pattern.size() ? std::vector<std::string>{} : words_of(pattern.substr(at + 2));
+    filled.text = "`" + line + "`" + (hosts.empty() ? "" : " on " + some_names(hosts));
+    if (hosts.empty()) hosts.emplace_back();
+    if (filled.complete)
+      for (auto& host : hosts) filled.commands.push_back({line, std::move(host)});
+    return filled;
+  }
+
   // A flag that is set has an empty text.
-  [[nodiscard]] std::optional<std::string> value_of(std::string_view name) const {
+  [[nodiscard]] Filled value_of(std::string_view name, bool in_command) const {
+    if (name == "parts") return {parts_.text, !parts_.text.empty(), parts_.commands};
+    if (name == "no_parts") return {"", problem_.parts.empty()};
+    const auto* given = find_argument(name);
+    if (given != nullptr && given->kind == Kind::set_flag) return {};
+    auto text = given == nullptr ? subject(name) : argument(*given);
+    if (in_command && !text.empty()) {
+      auto words = words_of(name);
+      if (name != "guests" && (given == nullptr || given->kind != Kind::words)) words.resize(1);
+      for (auto& word : words) word = shell_word(word);
+      text = joined(words, " ");
+    }
+    return {text, !text.empty()};
+  }
+
+  [[nodiscard]] const core::Argument* find_argument(std::string_view name) const {
     const auto given = std::ranges::find(problem_.arguments, name, &core::Argument::name);
-    const bool is_subject = given == problem_.arguments.end();
-    if (!is_subject && given->kind == Kind::set_flag) return std::string();
-    auto text = is_subject ? subject(name) : argument(*given);
-    return text.empty() ? std::nullopt : std::optional(std::move(text));
+    return given == problem_.arguments.end() ? nullptr : &*given;
+  }
+
+  // Each name by itself, of a subject or an argument that is a list.
+  [[nodiscard]] std::vector<std::string> words_of(std::string_view name) const {
+    if (const auto* given = find_argument(name))
+      return given->kind == Kind::hosts   ? host_names(given->hosts)
+             : given->kind == Kind::words ? given->words
+                                          : std::vector{argument(*given)};
+    if (name == "host") return host_names(problem_.about.hosts);
+    return name == "guest" || name == "guests" ? problem_.about.guests : std::vector{subject(name)};
   }
 
   [[nodiscard]] std::string subject(std::string_view name) const {
     const auto& about = problem_.about;
     if (name == "host") return some_names(host_names(about.hosts));
-    if (name == "guest") return some_names(about.guests);
+    if (name == "guest" || name == "guests") return some_names(about.guests);
     if (name == "self") return speaker_.host_name(speaker_.self);
-    if (name == "parts") return parts_;
     if (name != "domain") return {};
     const auto* domain = speaker_.config.find_domain(about.domain);
     return domain == nullptr ? std::to_string(about.domain.value) : domain->name;
@@ -90,6 +140,7 @@ class Sentences {
   [[nodiscard]] std::string argument(const core::Argument& given) const {
     if (given.kind == Kind::verbatim) return given.text;
     if (given.kind == Kind::hosts) return joined(host_names(given.hosts));
+    if (given.kind == Kind::words) return joined(given.words);
     auto text = given.kind == Kind::phrase ? given.text : speaker_.in_text(given.text);
     if (shown_.scope != wire::ProblemScope::host) return text;
     // Other hosts show it too.
@@ -107,7 +158,8 @@ class Sentences {
   const Speaker& speaker_;
   const core::Problem& problem_;
   const wire::ShownProblem& shown_;
-  std::string parts_;
+  Filled parts_;
+  std::vector<core::RemedyCommand> commands_;
 };
 
 }  // namespace
@@ -150,6 +202,7 @@ wire::ShownProblem Speaker::show(const core::Problem& problem) const {
   shown.what = sentences.text_of(wording, &Wording::what);
   shown.where = sentences.text_of(wording, &Wording::where);
   shown.remedy = sentences.text_of(wording, &Wording::remedy);
+  shown.commands = sentences.commands();
   return shown;
 }
 

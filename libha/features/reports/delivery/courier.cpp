@@ -161,8 +161,9 @@ Delivery Courier::bring_there(const Report& report, Lock& lock) {
     ++next_peer_;
   }
   via_ = kNoHost;
-  // Nobody gets there: perhaps it is only far away.
-  return timeout > kReachPatience && !stopping_ ? try_it(report, timeout, lock) : done;
+  // Nobody gets there: perhaps it is only far away. A command has had all its time.
+  const bool had_less = timeout > kReachPatience && configured_.kind != ReportSink::Kind::command;
+  return had_less && !stopping_ ? try_it(report, timeout, lock) : done;
 }
 
 std::optional<Delivery> Courier::ask(HostId peer, const Report& report, Lock& lock) {

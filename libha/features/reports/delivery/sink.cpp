@@ -23,8 +23,9 @@ class CommandSink final : public Sink {
          configured_.command, "wardom-report", headline(report), report.event},
         timeout + kForTimeout, letter(report));
     if (ran.code == 0) return {Outcome::delivered, ""};
+    // As a mail client does whose packets are dropped.
     if (!ran.code || *ran.code == kTimedOut)
-      return {Outcome::failed, "the command did not end in time" + first_line(ran.said)};
+      return {Outcome::unreachable, "the command did not end in time" + first_line(ran.said)};
     return {Outcome::unreachable,
             "the command ended with exit code " + std::to_string(*ran.code) + first_line(ran.said)};
   }

@@ -13,7 +13,7 @@ namespace wardom::report {
 
 enum class Outcome : std::uint8_t {
   delivered,
-  unreachable,  // nothing has arrived there: another host may have more luck
+  unreachable,  // nothing is known to have arrived: another host may have more luck
   failed,       // it did not take it, or did not say so: later it may
   refused,      // it will not take this one
   ignored,      // nor any other about this host, until a person sees to it there

@@ -1,9 +1,12 @@
 #include "libha/features/timeline/history/incident.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <map>
+#include <set>
 #include <string_view>
 
+#include "libha/core/base/host_text.hpp"
 #include "libha/features/timeline/history/observation.hpp"
 #include "libha/wire/released_text.hpp"
 #include "libha/wire/step_proof.hpp"
@@ -157,6 +160,25 @@ void continue_outages(const Incident& earlier, Incident& incident) {
 std::optional<std::int64_t> Outage::down_ms() const {
   if (!until) return std::nullopt;
   return std::max<std::int64_t>(until->ms - since.at.ms, 0);
+}
+
+std::string Outage::down_text() const {
+  return std::string("was down for ") +
+         (since.bound == Bound::exact     ? ""
+          : since.bound == Bound::at_most ? "at most "
+                                          : "at least ") +
+         core::seconds_text(std::chrono::milliseconds{down_ms().value_or(0)});
+}
+
+std::vector<std::string> unprotected_guests(const runtime::Recovery& recovery) {
+  std::set<std::string> names;
+  for (const auto& step : recovery.steps)
+    if (is(step, Observation::unprotected)) names.insert(step.text);
+  return {names.begin(), names.end()};
+}
+
+std::string unprotected_text(const std::string& name) {
+  return name + " was not protected, and went down with its host";
 }
 
 Incident incident_of(const runtime::RecordBook& book, const runtime::Recovery& recovery) {

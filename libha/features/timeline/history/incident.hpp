@@ -33,6 +33,8 @@ struct Outage {
   [[nodiscard]] bool stays() const { return std::string_view(result) == "stays"; }
   // Not negative, whatever the hosts' clocks say.
   [[nodiscard]] std::optional<std::int64_t> down_ms() const;
+  // "was down for at most 2.1 s"
+  [[nodiscard]] std::string down_text() const;
 };
 
 struct Incident {
@@ -48,6 +50,11 @@ struct Incident {
 };
 
 Incident incident_of(const runtime::RecordBook& book, const runtime::Recovery& recovery);
+
+// The names of those that went down with the host, each once.
+std::vector<std::string> unprotected_guests(const runtime::Recovery& recovery);
+// For people, of one of these.
+std::string unprotected_text(const std::string& name);
 
 // From when on the step's delay counts: the guest's last sign for `running`, else the host's.
 WallTime counted_from(const runtime::RecordBook& book, const wire::StepMessage& step);

@@ -55,7 +55,7 @@ std::pair<const char*, const char*> words_of(Kind cause) {
     case Kind::maintenance:
       return {"maintenance", "the host was put into maintenance"};
     case Kind::planned_reboot:
-      return {"planned-reboot", "the host was rebooted as planned, without guests"};
+      return {"planned-reboot", "the host was rebooted as planned, without protected guests"};
     case Kind::guest_hang:
       return {"guest-hang", "the guest hung"};
   }

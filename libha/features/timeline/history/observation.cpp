@@ -49,6 +49,8 @@ Spelling spelling_of(Observation observation) {
       return {"last-heard", "beats"};
     case Observation::heard_again:
       return {"heard-again", "judge"};
+    case Observation::unprotected:
+      return {"unprotected", "unprotected"};
     case Observation::unwatched:
       return {"unwatched", "judge"};
   }

@@ -34,6 +34,7 @@ enum class Observation : std::uint8_t {
   heard_again,  // a suspect is alive
   unwatched,    // the teller's previous wardomd ended, and this one has never heard the host
   screenshot,   // where the screen of a hung guest is kept; without a recovery if it is left so
+  unprotected,  // a guest went down with its host; the text is its name alone
 };
 
 // "storage-lost": the spelling in ring messages, the archive and JSON.

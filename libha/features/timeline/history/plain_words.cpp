@@ -58,7 +58,7 @@ constexpr auto kRewordings = std::to_array<Rewording>({
     {"its incarnation is released", "it gives them up to the other hosts"},
     {": that time does not count as anybody's silence", ""},
     {"no use of the state volume: ", "cannot use the state volume: "},
-    {"owns the domain lock, version ", "is the decider, with lock version "},
+    {"owns the domain lock, version ", "has become the decider, in term "},
 
     // Guests.
     {", generation *: ", ": "},
@@ -69,6 +69,21 @@ constexpr auto kRewordings = std::to_array<Rewording>({
     {"every guest of * is settled", "nothing is left to do for the guests of *"},
     {"settled but for ", "done, except for "},
     {": it starts anew", ": it is restarted"},
+});
+
+// Only for `why`: a stored recovery keeps the text that its release has shown.
+constexpr auto kTermsOfWhy = std::to_array<Rewording>({
+    {"this host's incarnation was declared dead", "this boot of the host was declared dead"},
+    {"a verdict names this host's incarnation", "this boot of the host was declared dead"},
+    {"this host's incarnation is released", "this host has given its guests up"},
+    {"state volume ready, incarnation ", "state volume ready, boot "},
+    {"lives on by the grants of others", "keeps its lease with the other hosts' consent"},
+    {" on the grants of the others", " with the other hosts' consent"},
+    {" claimed by ", " is taken over by "},
+    {" claimed it, and was gone", " took it over, and was gone"},
+    {" and was yielded, ", " and was handed over, "},
+    {" has not yielded it", " has not handed it over"},
+    {": yielded", ": given up"},
 });
 
 void reword(std::string& text, const Rewording& rule) {
@@ -108,6 +123,12 @@ void reword_load(std::string& text) {
 std::string in_plain_words(std::string text) {
   for (const auto& rule : kRewordings) reword(text, rule);
   reword_load(text);
+  return text;
+}
+
+std::string without_internal_terms(std::string text) {
+  text = in_plain_words(std::move(text));
+  for (const auto& rule : kTermsOfWhy) reword(text, rule);
   return text;
 }
 

@@ -8,5 +8,7 @@ namespace wardom::history {
 
 // What is not known here stays as it is.
 std::string in_plain_words(std::string text);
+// The same, and without claims, yields, grants and incarnations.
+std::string without_internal_terms(std::string text);
 
 }  // namespace wardom::history

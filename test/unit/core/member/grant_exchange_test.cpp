@@ -50,7 +50,7 @@ TEST_CASE("the_lease_is_extended_once_every_host_of_the_directory_has_granted") 
   CHECK(rig.orders.extends.empty());
   std::vector<Problem> problems;
   rig.grants.add_problems(problems, at(6100));
-  CHECK(mentions(in_words(problems.at(0)).what, "comes from host 3"));
+  CHECK(mentions(in_words(problems.at(0)).what, "not extended by host 3"));
   rig.grant(kThird, own, 6200);
   CHECK(rig.orders.extends.at(0).stamp == at(6000));
 }

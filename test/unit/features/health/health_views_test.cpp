@@ -141,7 +141,7 @@ TEST_CASE_METHOD(Examined, "host_report_carries_the_gravest_findings") {
   CHECK(sent.health.omitted == core::kMaxFindings - wire::kMaxSummaryFindings);
   const auto bytes = wire::encode_host_report(sent);
   wire::Reader in(bytes);
-  CHECK(wire::read_host_report(in, sent.with_ids) == sent);
+  CHECK(wire::read_host_report(in, kFirstLevel) == sent);
   CHECK(own_health(sight()).hosts.at(0).findings.size() == core::kMaxFindings);
 }
 

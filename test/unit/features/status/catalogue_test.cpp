@@ -54,7 +54,7 @@ std::vector<std::string> decided(const Reporting& hosts, std::size_t i) {
   facts.emplace_back(console.hold ? "held" : "not held");
   for (const auto& problem : console.problems) {
     auto shown = mapping::write_object(site::rated_problem(problem));
-    for (const char* words : {"what", "where", "do"}) shown.erase(words);
+    for (const char* words : {"what", "where", "do", "commands"}) shown.erase(words);
     facts.push_back(boost::json::serialize(shown));
   }
   const auto seen = doctor::daemon_view(status(hosts.sight(i)), host_here(hosts.sight(i)));
@@ -97,7 +97,7 @@ TEST_CASE("sentences_of_nonsense_change_no_severity_check_or_link") {
 TEST_CASE("a_host_of_an_earlier_release_has_its_problems_shown_and_filed") {
   Reporting hosts;
   hosts.on_the_ring = [](wire::HostReport report) {
-    report.with_ids = false;
+    report.with_ids = report.with_commands = false;
     return over_the_ring(report);
   };
   const auto guest = hosts.loop(0).member().guests().at(0).entry.name;
@@ -135,7 +135,8 @@ TEST_CASE("a_guests_name_files_no_problem_and_is_not_taken_for_a_host") {
 TEST_CASE("a_guests_name_in_a_text_of_the_core_is_kept") {
   const auto config = two_hosts();
   const std::vector<std::string> names{"ESXi host 2"};
-  const catalogue::Speaker speaker{config, HostId{1}, [&]() -> const auto& { return names; }};
+  const catalogue::Speaker speaker{
+      config, HostId{1}, [&]() -> const auto& { return names; }};  // namespace wardom::daemon
   CHECK(speaker.in_text("host 2 runs ESXi host 2") == "n2 runs ESXi host 2");
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "libha/base/input/text.hpp"
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/features/migration/migration_tls.hpp"
@@ -174,7 +175,7 @@ TEST_CASE("a_missing_report_is_named_once_and_asked_for") {
   CHECK_THAT(r.shown(0), !Contains("libvirt-silent") && !Contains("no report"));
   CHECK_THAT(r.shown(0, "notes"), Contains("no report"));
   r.run(6);
-  CHECK_THAT(r.shown(0), Contains("no report") && Contains("systemctl status corosync"));
+  CHECK_THAT(r.shown(0), Contains("no report") && Contains("systemctl start corosync"));
   r.ring(0, {r.id(0), r.id(1)});  // n2 has noticed no change of the ring
   r.run(3);
   CHECK_THAT(r.shown(0), Contains("libvirt-silent") && !Contains("no report"));
@@ -222,13 +223,16 @@ TEST_CASE("the_largest_report_fits_one_ring_message_and_counts_what_it_leaves_ou
   for (int i = 0; i < 2000; ++i) long_text += "ä";
   auto report = report_with(long_text);
   report.problems.resize(1000, {std::string(100, 'w'), "n1", "do"});
-  report.with_ids = GENERATE(false, true);
-  const auto level = report.with_ids ? kThirdLevel : kSecondLevel;
+  const auto level = GENERATE(kSecondLevel, kThirdLevel, kFourthLevel);
+  report.with_ids = level >= kThirdLevel;
+  report.with_commands = level >= kFourthLevel;
+  if (report.with_commands) report.unprotected.resize(10000, "u");
   if (report.with_ids)
     for (auto& problem : report.problems) {
       problem.severity = wire::ProblemSeverity::critical;
       problem.id = "host-dead";
       problem.hosts = problem.guests = {"a", "b"};
+      problem.commands = {{"wardomctl arm", "n1"}};
     }
   report.guests.resize(5000, {GuestId{}, Generation{3}, wire::RunState::hung});
   report.observations.resize(5000, {HostId{2}, wire::Sign::no_report});

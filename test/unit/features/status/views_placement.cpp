@@ -237,9 +237,9 @@ TEST_CASE("status_names_guests_that_would_find_no_place") {
   CHECK(look().empty());
   g.set(1, {{}, {HostId{2}}, {}, {}});
   CHECK(look() == R"({"id":"no-room-after-failure","check":"domain",)"
-                  R"("what":"would find no place if this host died: )" + g.name(1) +
-                      R"(","where":"n1","do":"`wardomctl whatif --fail n1` says why",)"
-                      R"("hosts":["n1"],"guests":[]})");
+                  R"("what":"if it died, )" + g.name(1) + R"( would find no place","where":"n1",)"
+                  R"("do":"`wardomctl whatif --fail n1` says why",)"
+                  R"("hosts":["n1"],"guests":[],"commands":[],"operation":null})");
   g.set(1, {});
   CHECK(look().empty());
 }

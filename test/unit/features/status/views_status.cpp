@@ -38,7 +38,8 @@ TEST_CASE("status_lists_notes_apart_from_problems") {
   CHECK(problems(sight, "a fault").size() == 1);
   CHECK(problems(sight, "a risk").empty());
   const auto note = boost::json::parse(R"({"id": "keeper-trouble", "check": "services",
-      "what": "a risk", "where": "n2", "do": "know it", "hosts": ["n2"], "guests": []})");
+      "what": "a risk", "where": "n2", "do": "know it", "hosts": ["n2"], "guests": [],
+      "commands": [], "operation": null})");
   const auto notes = mapping::write(daemon::status(sight)).at("notes").as_array();
   CHECK(std::count(notes.begin(), notes.end(), note) == 1);
 }

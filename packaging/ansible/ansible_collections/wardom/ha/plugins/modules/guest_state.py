@@ -43,7 +43,8 @@ def main() -> None:
     guest = wardomctl(module, "guest show", "--", name)
     if host:
         wardomctl(module, "host show", "--", host)
-    runs = guest["state"] in ("running", "paused", "migrating")
+    runs = (guest["state"] in ("running", "paused", "migrating")
+            or guest.get("condition") == "unconfirmed")
     command: list[str] = []
     if state == "stopped":
         if guest["wanted"] != "stopped" or runs or guest["state"] == "yielding":

@@ -1,0 +1,102 @@
+#include "libha/core/member/down_guests.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "libha/core/guests/target.hpp"
+#include "libha/core/model/guest_life.hpp"
+#include "libha/core/model/local_guest.hpp"
+
+namespace wardom::core {
+namespace {
+
+constexpr Duration kDownCheckInterval = std::chrono::seconds{1};
+
+// A refusal on another host is newer than the guest's record, and does not replace it.
+const Claim& with_refused_start(const GuestFacts& facts, const Claim& newest) {
+  const auto& record = *newest.entry;
+  if (is_active(record.phase) || record.manager != Manager::pacemaker || record.xml.empty() ||
+      record.failures > 0)
+    return newest;
+  const auto found = std::ranges::find_if(facts.claims, [&](const Claim& claim) {
+    return has_failed_under_pacemaker(*claim.entry) && claim.entry->phase == GuestPhase::refused &&
+           claim.entry->generation > recorded_by(record);
+  });
+  return found == facts.claims.end() ? newest : *found;
+}
+
+}  // namespace
+
+bool gives_no_sign_of_guests(HostState state) {
+  return state == HostState::suspect || state == HostState::unknown || state == HostState::dead ||
+         state == HostState::left;
+}
+
+// An earlier release may have left a count from the time when Wardom managed the guest.
+bool has_failed_under_pacemaker(const GuestEntry& entry) {
+  return entry.manager == Manager::pacemaker && entry.failures > 0 &&
+         (!entry.recovery.is_zero() || entry.phase == GuestPhase::refused);
+}
+
+// `host`: nullptr if wardom.toml no longer names the claim's host.
+std::optional<DownGuest::Kind> DownGuests::kind_of(const Claim& newest,
+                                                   const HostView* host) const {
+  using Kind = DownGuest::Kind;
+  const auto& entry = *newest.entry;
+  if (entry.xml.empty()) return std::nullopt;
+  const bool active = is_active(entry.phase);
+  const bool has_failed = has_failed_under_pacemaker(entry);
+  if (entry.wanted != Wanted::running)
+    return has_failed ? std::optional(Kind::failed) : std::nullopt;
+  if (!active) return Kind::unplaced;
+  if (holder_is_dead(board_, newest) ||
+      (host != nullptr && host->incarnation.number > entry.holder.number))
+    return Kind::lost;
+  if (host != nullptr && gives_no_sign_of_guests(host->judged.state)) return Kind::silent;
+  if (has_failed) return Kind::failed;
+  if (entry.phase != GuestPhase::holding) return Kind::starting;
+  if (entry.parting) return Kind::stopping;
+  if (newest.host != self_ || !target_.hypervisor_ok()) return std::nullopt;
+  const auto* seen = target_.seen(entry.guest);
+  if (goes_on(seen) || (seen != nullptr && seen->running == Running::unknown)) return std::nullopt;
+  return Kind::off_here;
+}
+
+std::vector<DownGuest> DownGuests::all(const std::vector<HostView>& hosts) const {
+  std::map<HostId, const HostView*> by_id;
+  for (const auto& host : hosts) by_id[host.host] = &host;
+  std::vector<DownGuest> guests;
+  for (const auto& [guest, facts] : board_.guests()) {
+    const auto* newest = facts.newest();
+    if (newest == nullptr) continue;
+    newest = &with_refused_start(facts, *newest);
+    if (const auto kind = kind_of(*newest, by_id[newest->host]))
+      guests.push_back({guest, newest->entry->name, *kind, newest->host, newest->entry->holder,
+                        newest->entry->manager});
+  }
+  return guests;
+}
+
+void DownGuests::check(const std::vector<HostView>& hosts, Instant now) {
+  next_check_ = now + kDownCheckInterval;
+  auto before = std::exchange(since_, {});
+  for (const auto& one : all(hosts))
+    since_[one.guest] = before.try_emplace(one.guest, now).first->second;
+}
+
+std::vector<DownGuest> DownGuests::list(const std::vector<HostView>& hosts, bool reads_volume,
+                                        Instant now) const {
+  using Kind = DownGuest::Kind;
+  auto guests = all(hosts);
+  std::erase_if(guests, [&](const DownGuest& one) {
+    if (!reads_volume && one.kind != Kind::silent && one.kind != Kind::off_here) return true;
+    if (one.kind == Kind::silent || one.kind == Kind::lost || one.kind == Kind::failed)
+      return false;
+    const auto since = since_.find(one.guest);
+    return since == since_.end() || now - since->second < kNormalTransition;
+  });
+  std::ranges::sort(guests, {}, &DownGuest::name);
+  return guests;
+}
+
+}  // namespace wardom::core

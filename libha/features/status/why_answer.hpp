@@ -1,0 +1,17 @@
+// What `wardomctl why` says first: what holds now, and how the last failure went.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "libha/features/context.hpp"
+
+namespace wardom::daemon {
+
+// `last`: the newest recovery that concerns it; nullptr: none.
+std::vector<std::string> answer_about(const StatusContext& sight, const core::HostView& host,
+                                      const runtime::Recovery* last);
+std::vector<std::string> answer_about(const StatusContext& sight, const core::GuestView& guest,
+                                      const runtime::Recovery* last);
+
+}  // namespace wardom::daemon
