@@ -12,6 +12,7 @@ import { MigrationsPage } from "./pages/migrations";
 import { RecoveryPage } from "./pages/recovery";
 import { RulesPage } from "./pages/rules";
 import { SitePage } from "./pages/site";
+import { TasksPage } from "./pages/tasks";
 import { WhatIfPage } from "./pages/whatif";
 import { closeDialog, Dialogs } from "./parts/action";
 import { Boundary } from "./parts/boundary";
@@ -32,6 +33,7 @@ const PAGES: { name: PageName; Content: ComponentType; label?: string; under?: P
   { name: "migrations", Content: MigrationsPage, label: "Migrations" },
   { name: "balance", Content: BalancePage, label: "Balance" },
   { name: "health", Content: HealthPage, label: "Health" },
+  { name: "tasks", Content: TasksPage, label: "Tasks" },
   { name: "audit", Content: AuditPage, label: "Audit" },
 ];
 

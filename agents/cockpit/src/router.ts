@@ -3,7 +3,7 @@
 import { useSyncExternalStore } from "react";
 
 export type PageName =
-  | "site" | "domain" | "host" | "guest" | "rules" | "recovery" | "whatif" | "migrations" | "balance" | "health" | "audit";
+  | "site" | "domain" | "host" | "guest" | "rules" | "recovery" | "whatif" | "migrations" | "balance" | "health" | "tasks" | "audit";
 export type Options = Record<string, string | string[] | undefined>;
 
 export function href(page: PageName, options: Options = {}): string {

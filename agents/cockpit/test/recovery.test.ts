@@ -10,7 +10,7 @@ const step = (t_ms: number, what: string, text = what): Step => ({ t_ms, on: "n2
 const outage = (name: string, to: string | null, down_ms: number | null, result: string): Outage =>
   ({ name, from: "n1", to, down_ms, result, down_bound: "exact", down_since_ms: FIRST_SIGN, down_since: "" });
 const timeline = (steps: Step[], guests: Outage[]): Timeline =>
-  ({ id: "1", host: "n1", cause: "", cause_text: "", proof: "power-off", first_sign: FIRST_SIGN, finished: true, steps, guests });
+  ({ id: "1", host: "n1", cause: "", cause_text: "", proof: "power-off", first_sign: FIRST_SIGN, finished: true, unprotected: [], steps, guests });
 
 test("half a second of steps after 42 s of waiting gets a good part of the axis", () => {
   const { stretches, position } = timeAxis([0, 400, 32_000, 42_000, 42_010, 42_500]);

@@ -2,11 +2,14 @@
 import { useRef, useState } from "react";
 import { ask, asFailure, type Request } from "../link/daemon";
 import { untilReady, USUAL_WAIT_MS } from "../link/not-yet";
+import { errorOf, formOf, RULES, ruleText, valueOf, type Rule } from "../pages/guest/rule-changes";
+import { RuleField } from "../pages/guest/rule-field";
 import { ActionButton, Confirm } from "../parts/action";
 import { SelectField } from "../parts/fields";
 import { GuestLinks } from "../parts/links";
 import { count } from "../text/format";
 import { distinctName, type Domain, type Guest } from "../views/domain";
+import { SETTINGS } from "../views/interface";
 import { canMigrate, canStop, isOff, LONGEST_MS, startRequest, stopRequest } from "./guest";
 
 const AT_ONCE = 4;
@@ -37,27 +40,33 @@ const KINDS: Kind[] = [
   },
 ];
 
-function SeveralDialog({ kind, guests, hosts }: { kind: Kind; guests: Guest[]; hosts: string[] }) {
-  const [host, setHost] = useState("");
-  // A second try leaves out those that have succeeded.
-  const succeeded = useRef(new Set<string>());
-  const run = async () => {
-    const waiting = guests.filter(({ uuid }) => !succeeded.current.has(uuid));
+/** Makes the request for each guest. A second try leaves out those for which the same `task` has succeeded. */
+function useForEach(guests: Guest[], task: string, requestOf: (guest: Guest) => Request<Kind["command"] | "guest-set">): () => Promise<void> {
+  const done = useRef({ task, succeeded: new Set<string>() });
+  return async () => {
+    if (done.current.task !== task) done.current = { task, succeeded: new Set() };
+    const { succeeded } = done.current;
+    const waiting = guests.filter(({ uuid }) => !succeeded.has(uuid));
     const failures: string[] = [];
     const work = async () => {
       for (let guest = waiting.shift(); guest; guest = waiting.shift()) {
-        const request = kind.request(guest, host);
+        const request = requestOf(guest);
         try {
           await untilReady(() => ask(request, LONGEST_MS), USUAL_WAIT_MS, () => undefined);
-          succeeded.current.add(guest.uuid);
+          succeeded.add(guest.uuid);
         } catch (thrown) {
           failures.push(`${guest.name}: ${asFailure(thrown).message}`);
         }
       }
     };
     await Promise.all(Array.from({ length: AT_ONCE }, work));
-    if (failures.length > 0) throw new Error([`${succeeded.current.size} of ${guests.length} are done.`, ...failures].join("\n"));
+    if (failures.length > 0) throw new Error([`${succeeded.size} of ${guests.length} are done.`, ...failures].join("\n"));
   };
+}
+
+function SeveralDialog({ kind, guests, hosts }: { kind: Kind; guests: Guest[]; hosts: string[] }) {
+  const [host, setHost] = useState("");
+  const run = useForEach(guests, kind.verb, (guest) => kind.request(guest, host));
   const many = count(guests.length, "guest");
   return (
     <Confirm title={`${kind.verb} ${many}?`} confirm={kind.verb} isDanger={!kind.takesHost} action={run} done={`${kind.done} ${many}`}>
@@ -68,15 +77,40 @@ function SeveralDialog({ kind, guests, hosts }: { kind: Kind; guests: Guest[]; h
   );
 }
 
+function RuleDialog({ guests, domain }: { guests: Guest[]; domain: Domain }) {
+  const [rule, setRule] = useState<Rule>("apart");
+  const [form, setForm] = useState(formOf({}));
+  const setting = { [rule]: valueOf(form, rule) };
+  const run = useForEach(guests, JSON.stringify(setting), ({ uuid }) => ({ do: "guest-set", guest: uuid, ...setting }));
+  const many = count(guests.length, "guest");
+  const error = errorOf(form, rule);
+  return (
+    <Confirm title={`Set a rule for ${many}?`} confirm="Save" ready={!error} action={run} done={`The rule is saved for ${many}`}>
+      <p><GuestLinks names={guests.map(({ name }) => name)} /></p>
+      <SelectField label="Rule" value={rule} onChange={(chosen) => setRule(chosen as Rule)} choices={RULES.map((one) => [one, SETTINGS[one].title])} />
+      <RuleField rule={rule} form={form} onChange={setForm} domain={domain} own={guests.map(({ uuid }) => uuid)} />
+      {!error && <p role="status">{SETTINGS[rule].title} becomes {ruleText(valueOf(form, rule))} for each, whatever it is now. Their other rules stay.</p>}
+    </Confirm>
+  );
+}
+
 /** Each button acts on those of the chosen guests whose state allows it. */
 export function SeveralActions({ chosen, domain }: { chosen: Guest[]; domain: Domain }) {
   const hosts = domain.hosts.filter(({ state }) => state === "alive").map(({ name }) => name);
-  return KINDS.map((kind) => {
-    const guests = chosen.filter((guest) => guest.manager !== "pacemaker" && kind.fits(guest))
-      .map((guest) => ({ ...guest, name: distinctName(guest, domain.guests) }));
+  const managed = chosen.filter(({ manager }) => manager !== "pacemaker").map((guest) => ({ ...guest, name: distinctName(guest, domain.guests) }));
+  const actions = KINDS.map((kind) => {
+    const guests = managed.filter(kind.fits);
     return guests.length > 0 && (
       <ActionButton key={kind.verb} small label={`${kind.verb} ${count(guests.length, "guest")}`} command={kind.command}
         dialog={<SeveralDialog kind={kind} guests={guests} hosts={hosts} />} />
     );
   });
+  return (
+    <>
+      {actions}
+      {managed.length > 0 && (
+        <ActionButton small label={`Set a rule for ${count(managed.length, "guest")}`} command="guest-set" dialog={<RuleDialog guests={managed} domain={domain} />} />
+      )}
+    </>
+  );
 }

@@ -29,12 +29,16 @@ export function Tile({ title, figure, children }: { title: string; figure: React
   );
 }
 
+const SATURATED_PERCENT = 90;
+
 /** How full something is, as a bar and a number. */
 export function Meter({ percent, of }: { percent: number; of?: string }) {
+  const isSaturated = percent >= SATURATED_PERCENT;
   return (
-    <span className="wd-meter">
+    <span className={isSaturated ? "wd-meter wd-saturated" : "wd-meter"}>
       <span className="wd-meter-bar" aria-hidden><span style={{ width: `${Math.min(percent, 100)}%` }} /></span>
-      {Math.round(percent)} %{of && <span className="wd-quiet"> of {of}</span>}
+      {isSaturated ? <span title="saturated"><StateLabel state={`${Math.round(percent)} %`} tone="bad" /></span> : `${Math.round(percent)} %`}
+      {of && <span className="wd-quiet"> of {of}</span>}
     </span>
   );
 }

@@ -21,9 +21,12 @@ export function Why({ about, state }: { about: string; state: string }) {
   return (
     <Section title="Why">
       <View poll={poll}>
-        {({ chain }) => (
-          <DataTable label="Facts" columns={COLUMNS} rows={chain.map((fact, index) => ({ ...fact, index }))} rowKey={(row) => String(row.index)}
-            sortBy="Time" descending perPage={10} empty="Nothing is on record." />
+        {({ chain, answer = [] }) => (
+          <div className="wd-stack">
+            <div>{answer.map((line, index) => <p key={index}>{index === 0 ? <strong>{line}</strong> : line}</p>)}</div>
+            <DataTable label="Facts" columns={COLUMNS} rows={chain.map((fact, index) => ({ ...fact, index }))} rowKey={(row) => String(row.index)}
+              sortBy="Time" descending perPage={10} empty="Nothing is on record." />
+          </div>
         )}
       </View>
     </Section>

@@ -7,15 +7,18 @@ import { StateLabel } from "../../parts/state";
 import { DataTable, type Column } from "../../parts/table";
 import { Loading, View } from "../../parts/view";
 import { formatTime, NONE } from "../../text/format";
-import { useDomain } from "../../views/domain";
+import { useDomain, type Domain } from "../../views/domain";
 import { argumentsOf, FILTERS, type Entry, type Filters } from "./entries";
 import { FilterForm } from "./filters";
 
 const PER_PAGE = 50;
 export const READ_TIMEOUT_MS = 20_000;
 
+const names = (all: { name: string }[] = []) => new Set(all.map(({ name }) => name));
+
 /** A subject is linked if the domain has such a host or guest now. */
-function columns(hosts: Set<string>, guests: Set<string>): Column<Entry>[] {
+export function entryColumns(domain: Domain | undefined): Column<Entry>[] {
+  const [hosts, guests] = [names(domain?.hosts), names(domain?.guests)];
   const subject = ({ subject: name, action }: Entry) => {
     if (hosts.has(name) && !(guests.has(name) && /^(guest|migration)/.test(action))) return <HostLink name={name} />;
     return guests.has(name) ? <GuestLink name={name} /> : <bdi>{name || NONE}</bdi>;
@@ -55,7 +58,6 @@ export function Trail({ filters, onApply }: { filters: Filters; onApply: (filter
   }, [searchOn]);
 
   const domain = useDomain().data;
-  const names = (all: { name: string }[] = []) => new Set(all.map(({ name }) => name));
   const hosts = names(domain?.hosts);
   const turnTo = (pages: string[]) => setPaging({ asked, cursors: pages, skipTo: undefined });
   return (
@@ -73,7 +75,7 @@ export function Trail({ filters, onApply }: { filters: Filters; onApply: (filter
       </nav>
       <View poll={poll}>
         {({ entries }) => searchOn ? <Loading /> : (
-          <DataTable label="Audit trail" columns={columns(hosts, names(domain?.guests))} rows={entries} perPage={PER_PAGE} withoutFilter
+          <DataTable label="Audit trail" columns={entryColumns(domain)} rows={entries} perPage={PER_PAGE} withoutFilter
             rowKey={(one) => String(entries.indexOf(one))}
             empty={cursors.length > 0 ? "There is no older entry."
               : FILTERS.some((key) => filters[key]) ? "No entry matches the filters. User and guest or host must match exactly."

@@ -4,7 +4,7 @@ import { GuestLink, HostLink } from "../../parts/links";
 import { StateLabel } from "../../parts/state";
 import { DataTable, type Column } from "../../parts/table";
 import { href } from "../../router";
-import { formatMib } from "../../text/format";
+import { formatMib, formatTime } from "../../text/format";
 import { gravity } from "../../text/tones";
 import type { Domain, Guest } from "../../views/domain";
 
@@ -19,12 +19,23 @@ export function Whereabouts({ guest, domain }: { guest: Guest; domain: Domain })
   );
 }
 
+function GuestState({ guest: { state, name, uuid, restarted_ms: restartedMs } }: { guest: Guest }) {
+  return (
+    <span className="wd-inline">
+      <StateLabel state={state} />
+      {restartedMs != null && (
+        <a href={href("guest", { name, uuid })} title={`Restarted after a failure at ${formatTime(restartedMs)}`}><StateLabel state="restarted" tone="info" /></a>
+      )}
+    </span>
+  );
+}
+
 /** The domain's guests, or only those of `host`. */
 export function GuestTable({ domain, host }: { domain: Domain; host?: string }) {
   const rows = host === undefined ? domain.guests : domain.guests.filter(({ owner }) => owner === host);
   const columns: Column<Guest>[] = [
     { title: "Guest", value: (guest) => guest.name, render: (guest) => <GuestLink name={guest.name} uuid={guest.uuid} /> },
-    { title: "State", value: (guest) => guest.state, order: (guest) => gravity(guest.state), render: (guest) => <StateLabel state={guest.state} /> },
+    { title: "State", value: (guest) => guest.state, order: (guest) => gravity(guest.state), render: (guest) => <GuestState guest={guest} /> },
     { title: "Host", value: (guest) => guest.owner, render: (guest) => <Whereabouts guest={guest} domain={domain} /> },
     { title: "vCPUs", value: (guest) => guest.vcpus },
     { title: "Memory", value: (guest) => formatMib(guest.memory_mib), order: (guest) => guest.memory_mib },

@@ -41,7 +41,7 @@ export function HostTable({ domain }: { domain: Domain }) {
     stateColumn("State", (host) => host.state),
     stateColumn("Mgmt link", (host) => host.links.mgmt),
     stateColumn("Storage link", (host) => host.links.storage),
-    stateColumn("Disk", (host) => host.disk),
+    stateColumn("Disk beat", (host) => host.disk),
     stateColumn("Power", (host) => host.power),
     { ...stateColumn("Health", (host) => host.health), render: (host) => <Health host={host} /> },
     loadColumn("CPU", "cpu_percent"),

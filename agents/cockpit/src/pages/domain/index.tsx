@@ -4,11 +4,13 @@ import { ProtectButton } from "../../actions/protect";
 import { StateCounts, Tile } from "../../parts/counts";
 import { Page, Section } from "../../parts/layout";
 import { HostLink } from "../../parts/links";
+import { Operations } from "../../parts/operations";
 import { Problems } from "../../parts/problems";
+import { ReserveTile } from "../../parts/reserve";
 import { StateLabel } from "../../parts/state";
 import { View } from "../../parts/view";
 import { href } from "../../router";
-import { count, formatDuration, formatNumber, formatTime } from "../../text/format";
+import { formatDuration, formatNumber, formatTime } from "../../text/format";
 import { useDomain, type Domain } from "../../views/domain";
 import { tally } from "../../views/site";
 import { HereOrElsewhere } from "../site/elsewhere";
@@ -40,7 +42,7 @@ function Conditions({ domain: { disarmed, hold, split_groups: groups, recovery }
 }
 
 function Summary({ domain }: { domain: Domain }) {
-  const { hosts, guests, decider, tolerate, tolerated, recovery } = domain;
+  const { hosts, guests, decider, recovery } = domain;
   return (
     <div className="wd-tiles">
       <Tile title="Hosts" figure={hosts.length}>
@@ -52,11 +54,7 @@ function Summary({ domain }: { domain: Domain }) {
       <Tile title="Decider" figure={decider ? <HostLink name={decider} /> : <StateLabel state="none" tone="bad" />}>
         {recovery?.finished && <a href={href("recovery", { id: recovery.id })}>Last recovery: {recovery.host}</a>}
       </Tile>
-      {tolerated !== null && (
-        <Tile title="Room for" figure={count(tolerated, "host failure")}>
-          <StateLabel state={`${tolerate} wanted`} tone={tolerated < tolerate ? "warning" : "good"} />
-        </Tile>
-      )}
+      <ReserveTile domain={domain} />
     </div>
   );
 }
@@ -71,8 +69,9 @@ function OwnDomain({ name }: { name: string }) {
         {(domain) => (
           <>
             <Conditions domain={domain} />
+            <Operations domain={domain} />
             <Summary domain={domain} />
-            <Problems problems={domain.problems} own={domain.domain} live={domain} />
+            <Problems problems={domain.problems.filter(({ operation }) => !operation)} own={domain.domain} live={domain} />
             <Section title="Hosts"><HostTable domain={domain} /></Section>
             <Section title="Guests"><GuestTable domain={domain} /></Section>
             <UnprotectedGuests domain={domain} />

@@ -26,7 +26,7 @@ export function errorOf(form: RuleForm, rule: Rule): string | undefined {
 }
 
 /** As `guest-set` takes it. */
-function valueOf(form: RuleForm, rule: Rule): Value {
+export function valueOf(form: RuleForm, rule: Rule): Value {
   const [held, setting] = [form[rule], SETTINGS[rule]];
   if (typeof held !== "string") return held;
   if (setting.kind === "number") return Number(held);

@@ -1,13 +1,13 @@
 import { ExpandableSection } from "@patternfly/react-core";
-import { useMemo, useState } from "react";
+import { useState } from "react";
 import { told } from "../../actions/outcome";
 import { ask } from "../../link/daemon";
 import { ACTION_TIMEOUT_MS, ActionButton, Confirm } from "../../parts/action";
-import { CheckField, NamesField, SelectField, TextField, type Choice } from "../../parts/fields";
 import { Facts } from "../../parts/layout";
 import { distinctName, type Domain } from "../../views/domain";
 import { SETTINGS, type GuestDetails } from "../../views/interface";
 import { changesOf, conflictsOf, errorOf, formOf, RULES, ruleText, type Rule } from "./rule-changes";
+import { RuleField } from "./rule-field";
 
 const MAIN_RULES: Rule[] = ["priority", "apart", "prefer", "avoid", "after"];
 const MORE_RULES = RULES.filter((rule) => !MAIN_RULES.includes(rule));
@@ -34,14 +34,6 @@ function RulesDialog({ guest, domain }: { guest: GuestDetails; domain: Domain })
   const [form, setForm] = useState(before);
   const error = RULES.some((rule) => errorOf(form, rule));
   const changes = error ? [] : changesOf(before, form);
-  const hosts = domain.hosts.map(({ name }) => name);
-  // wardomd refuses a name that several guests have.
-  const others = useMemo(() => domain.guests.filter(({ uuid }) => uuid !== guest.uuid)
-    .map((other) => (distinctName(other, domain.guests) === other.name ? other.name : other.uuid)), [domain, guest]);
-  const labelOf = (word: string) => {
-    const other = domain.guests.find(({ uuid }) => uuid === word);
-    return other ? distinctName(other, domain.guests) : word;
-  };
   const name = distinctName(guest, domain.guests);
   const save = async () => {
     const conflicts = conflictsOf(before, form, formOf((await ask({ do: "guest-show", guest: guest.uuid })).settings));
@@ -51,22 +43,7 @@ function RulesDialog({ guest, domain }: { guest: GuestDetails; domain: Domain })
     }
     return ask({ do: "guest-set", guest: guest.uuid, ...Object.fromEntries(changes.map(({ rule, to }) => [rule, to])) }, ACTION_TIMEOUT_MS);
   };
-  const field = (rule: Rule) => {
-    const [setting, value] = [SETTINGS[rule], form[rule]];
-    const common = {
-      label: setting.title,
-      help: `${setting.description}.`,
-      onChange: (changed: typeof value) => setForm({ ...form, [rule]: changed }),
-    };
-    if (typeof value === "boolean") return <CheckField key={rule} {...common} value={value} />;
-    if (typeof value === "object") {
-      const names = setting.kind === "hosts" ? { names: hosts } : { names: others, labelOf };
-      return <NamesField key={rule} {...common} value={[...value]} {...names} />;
-    }
-    if (setting.kind !== "choice") return <TextField key={rule} {...common} value={value} error={errorOf(form, rule)} />;
-    const choices = setting.enum.map((word): Choice => (word === "default" ? [word, "as wardom.toml says"] : word));
-    return <SelectField key={rule} {...common} value={value} choices={choices} />;
-  };
+  const field = (rule: Rule) => <RuleField key={rule} rule={rule} form={form} onChange={setForm} domain={domain} own={[guest.uuid]} />;
   return (
     <Confirm title={`Rules of ${name}`} confirm="Save" guest={guest} ready={changes.length > 0} action={save} done={told(`The rules of ${name} are saved`)}>
       <div className="wd-fields">{MAIN_RULES.filter((rule) => rule !== "after").map(field)}</div>

@@ -45,7 +45,7 @@ function Overview({ host, domain }: { host: Host; domain: Domain }) {
         <Facts facts={[
           ["Mgmt link", <StateLabel key="" state={host.links.mgmt} />],
           ["Storage link", <StateLabel key="" state={host.links.storage} />],
-          ["Disk", <StateLabel key="" state={host.disk} />],
+          ["Disk beat", <StateLabel key="" state={host.disk} />],
           ["Power", <StateLabel key="" state={host.power} />],
           ["Health", <><Health host={host} /> <a className="wd-after" href={href("health", { name })}>Findings</a></>],
         ]} />

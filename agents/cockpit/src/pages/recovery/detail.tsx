@@ -40,10 +40,13 @@ export function RecoveryState({ recovery }: { recovery: Pick<Timeline, "finished
 function Summary({ timeline }: { timeline: Timeline }) {
   const stopped = timeline.guests.filter(({ result }) => result !== "stays");
   const back = stopped.filter(({ down_ms }) => down_ms !== null);
+  const stillDown = stopped.filter(({ down_ms }) => down_ms === null).map(({ name }) => name);
   const longest = [...back].sort((a, b) => (b.down_ms ?? 0) - (a.down_ms ?? 0))[0];
   const verdict = timeline.steps.find(({ what }) => what === "verdict");
   const none = timeline.finished ? "none to restart" : "none is assigned to a host yet";
-  const guests = `${back.length} of ${count(stopped.length, "guest")} restarted`;
+  const { unprotected = [] } = timeline;
+  const all = stopped.length + unprotected.length;
+  const guests = `${back.length} of ${count(all, "guest")} restarted`;
   return (
     <div className="wd-columns wd-recovery-facts">
       <Facts facts={[
@@ -53,8 +56,10 @@ function Summary({ timeline }: { timeline: Timeline }) {
       ]} />
       <Facts facts={[
         ["Proved dead", verdict && `after ${formatDuration(verdict.t_ms)}`],
-        ["Guests", stopped.length === 0 ? none : <StateLabel state={guests} tone={back.length < stopped.length ? "warning" : "good"} />],
-        ["Longest downtime", longest && boundedText(longest.down_ms, longest.down_bound)],
+        ["Guests", all === 0 ? none : <StateLabel state={guests} tone={back.length < all ? "warning" : "good"} />],
+        ["Not protected", unprotected.length > 0 && <StateLabel state={`lost with the host: ${unprotected.join(", ")}`} tone="bad" />],
+        ["Longest downtime", stillDown.length > 0 ? <StateLabel state={`still down: ${stillDown.join(", ")}`} tone="bad" />
+          : longest && boundedText(longest.down_ms, longest.down_bound)],
       ]} />
     </div>
   );

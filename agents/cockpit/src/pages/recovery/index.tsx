@@ -28,9 +28,9 @@ function columns(shown: string | undefined): Column<ListedRecovery>[] {
     {
       title: "Guests",
       value: (one) => one.guests.length,
-      render: ({ guests, not_restarted, finished }) => (not_restarted.length === 0
+      render: ({ guests, not_restarted, unprotected = [], finished }) => (not_restarted.length + unprotected.length === 0
         ? (guests.length > 0 || finished ? guests.length : NONE)
-        : <StateLabel state={`${not_restarted.length} of ${guests.length} not restarted`} tone="warning" />),
+        : <StateLabel state={`${not_restarted.length + unprotected.length} of ${guests.length + unprotected.length} not restarted`} tone="warning" />),
     },
     { title: "Longest downtime", value: (one) => boundedText(one.longest_down_ms, one.down_bound), order: (one) => one.longest_down_ms },
     { title: "State", value: (one) => (one.finished ? "finished" : "under way"), render: (one) => <RecoveryState recovery={one} /> },

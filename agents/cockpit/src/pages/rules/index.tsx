@@ -15,8 +15,8 @@ const COLUMNS: Column<Rule>[] = [
   { title: "Guests", value: (rule) => namesOf(rule).join(", "), render: (rule) => <GuestLinks names={namesOf(rule)} /> },
   {
     title: "State",
-    value: (rule) => (rule.broken ? `broken: ${rule.why}` : "holds"),
-    render: ({ broken, soft, why }) => (
+    value: (rule) => (rule.broken ? `broken: ${rule.why}` : (rule.remark ?? "holds")),
+    render: ({ broken, soft, why, remark }) => (remark ? <StateLabel state={remark} tone="info" /> :
       <><StateLabel state={broken ? "broken" : "holds"} tone={!broken ? "good" : soft ? "warning" : "bad"} /> {why}</>
     ),
   },
@@ -31,7 +31,7 @@ export function RulesPage() {
           <Section title="Placement rules">
             <DataTable label="Placement rules" columns={COLUMNS} rows={rules} rowKey={(rule) => String(rules.indexOf(rule))} sortBy="State"
               csv="rules.csv" empty="No guest has a placement rule." />
-            <p className="wd-quiet"><Words text="Edit a rule on its guest's page. `wardomctl guest export` prints all rules as a file." /></p>
+            <p className="wd-quiet"><Words text="Edit a rule on its guest's page, or select several guests on the page Domain. `wardomctl guest export` prints all rules as a file." /></p>
           </Section>
         )}
       </View>

@@ -2,12 +2,15 @@ import { SearchInput } from "@patternfly/react-core";
 import { useDeferredValue, useMemo, useState } from "react";
 import { StateCounts, Tile } from "../../parts/counts";
 import { Page, Section } from "../../parts/layout";
+import { Operations } from "../../parts/operations";
 import { Problems } from "../../parts/problems";
+import { ReserveTile } from "../../parts/reserve";
 import { StateLabel } from "../../parts/state";
 import { DataTable, type Column } from "../../parts/table";
 import { go, href, useRoute } from "../../router";
 import { count, formatNumber } from "../../text/format";
 import { gravity } from "../../text/tones";
+import { useDomain, type Domain } from "../../views/domain";
 import { conditionOf, entriesOf, search, sum, tally, type Site, type SiteDomain } from "../../views/site";
 import { SiteView } from "../../views/site-poll";
 import { ConsoleLink, EntryTable } from "./entries";
@@ -23,7 +26,7 @@ function Found({ site: { domains, hosts, guests }, text }: { site: Site; text: s
   );
 }
 
-function Summary({ site: { domains, problems } }: { site: Site }) {
+function Summary({ site: { domains, problems }, own }: { site: Site; own: Domain | undefined }) {
   const hosts = sum(domains.map((domain) => domain.hosts));
   const guests = sum(domains.map((domain) => domain.guests));
   const severities = sum([...domains.map((domain) => domain.problems), ...problems.filter(({ domain }) => domain === null).map(({ severity }) => ({ [severity]: 1 }))]);
@@ -39,6 +42,7 @@ function Summary({ site: { domains, problems } }: { site: Site }) {
       <Tile title="Domains" figure={formatNumber(domains.length)}><StateCounts counts={tally(domains.map(conditionOf))} /></Tile>
       <Tile title="Hosts" figure={formatNumber(hosts.total ?? 0)}><StateCounts counts={hosts} /></Tile>
       <Tile title="Protected guests" figure={formatNumber(guests.total ?? 0)}><StateCounts counts={guests} none="" /></Tile>
+      {own && <ReserveTile domain={own} />}
     </div>
   );
 }
@@ -54,10 +58,12 @@ const DOMAINS: Column<SiteDomain>[] = [
 
 function Overview({ site }: { site: Site }) {
   const known = site.domains.length > 0;
+  const own = useDomain().data;
   return (
     <>
-      {known && <Summary site={site} />}
-      <Problems problems={site.problems} own={site.domain} withDomains={site.domains.length > 1} omitted={site.problems_omitted} />
+      {own && <Operations domain={own} />}
+      {known && <Summary site={site} own={own} />}
+      <Problems problems={site.problems.filter(({ operation }) => !operation)} own={site.domain} live={own} withDomains={site.domains.length > 1} omitted={site.problems_omitted} />
       {known ? (
         <Section title="Domains">
           <DataTable label="Domains" columns={DOMAINS} rows={site.domains} rowKey={(row) => row.name} sortBy="State" empty="" />
