@@ -1,6 +1,6 @@
 add_library(wardom_sim STATIC
   ailments.cpp balancing.cpp ceph.cpp clone.cpp operations.cpp outlets.cpp post_copy.cpp ring.cpp
-  bandwidth.cpp bmc_sessions.cpp guest_store.cpp idle.cpp nfs.cpp no_harm.cpp orphaned_move.cpp planned_hold.cpp site_events.cpp
+  bandwidth.cpp bmc_sessions.cpp guest_store.cpp idle.cpp nfs.cpp no_harm.cpp no_silence.cpp orphaned_move.cpp planned_hold.cpp site_events.cpp
   check.cpp faults.cpp hold.cpp lease.cpp maintenance.cpp migration.cpp pacemaker.cpp planted.cpp
   hung_libvirt.cpp ports.cpp quorum.cpp rollback.cpp run.cpp shutdown.cpp storage.cpp wiring.cpp world.cpp)
 target_include_directories(wardom_sim PUBLIC ${CMAKE_SOURCE_DIR})

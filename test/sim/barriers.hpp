@@ -73,6 +73,7 @@ enum class Barrier : std::uint8_t {
   fence_outlasts_lease,   // a storage fence stays until a later boot answers
   own_lift_read,          // a fencer reads that the lock's owner lifts its own fence
   release_awaited,        // a host starts nothing while its NFS locks may still be released
+  silence_named,          // the guests of a silent host count as down
   count
 };
 

@@ -69,7 +69,9 @@ TEST_CASE("a_host_in_repair_limits_ride_out_and_status_tells_it") {
   site.strike_now(FaultKind::shutdown, 2, kForEver);
   site.run_for(ms(40000));
   CHECK(site.limit(0) == kMajority);
-  CHECK(site.tells(0, "host 3 cannot grant: an outage of the volume of more than 1m"));
+  CHECK(site.tells(0,
+                   "host 3 cannot extend the other hosts' leases: an outage of the volume of "
+                   "more than 1m"));
   site.outage(ms(50000));
   CHECK_FALSE(site.harmed());
 }

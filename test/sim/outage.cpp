@@ -206,7 +206,7 @@ TEST_CASE("a_host_that_has_never_started_is_told_to_prevent_ride_out") {
   auto& absent = *site.d.hosts.back();
   site.d.power_off(absent, false, ms(0));
   site.bring_up_guests(1, ms(15000));
-  CHECK(site.tells(0, "host 4 cannot grant"));
+  CHECK(site.tells(0, "host 4 cannot extend"));
   bool remedied = true;
   SECTION("nothing is done") { remedied = false; }
   SECTION("it is started") {
@@ -214,7 +214,7 @@ TEST_CASE("a_host_that_has_never_started_is_told_to_prevent_ride_out") {
     site.run_for(ms(20000));
   }
   SECTION("it is removed") { roll_out(site, 3, false); }
-  CHECK(site.tells(0, "cannot grant") == !remedied);
+  CHECK(site.tells(0, "cannot extend") == !remedied);
   CHECK(rides_out(site) == remedied);
 }
 

@@ -114,6 +114,7 @@ const char* to_text(Planted planted) {
     case Planted::duel_unread: return "a duel: the owner's lifting of its own fence is not read";
     case Planted::release_unawaited: return "a start before a release of NFS locks is over";
     case Planted::stay_up_as_reset: return "a lease of a host that stays up counts as a reset";
+    case Planted::down_guest_unnamed: return "the guests of a silent host are not named";
     case Planted::idle_ungated: return "an idle host claims without its lease";
   }
   return "?";
@@ -276,6 +277,7 @@ Removed removed_for(Planted planted) {
     case Planted::lifted_on_lease: return {Barrier::fence_outlasts_lease, {}};
     case Planted::duel_unread: return {Barrier::own_lift_read, {}};
     case Planted::release_unawaited: return {Barrier::release_awaited, {}};
+    case Planted::down_guest_unnamed: return {Barrier::silence_named, {}};
     default: return {};
   }
 }
@@ -378,6 +380,10 @@ Options planted_options(Planted planted, std::uint64_t seed) {
       options.focus = {{FaultKind::storage_stall, ms(0), ms(25000), false, 2},
                        {FaultKind::cut_all, ms(0), ms(25000), false, 2},
                        {FaultKind::bmc_unreachable, ms(0), ms(25000), false, 2}};
+      break;
+    case Planted::down_guest_unnamed:  // nothing proves that host dead
+      options.lease = false;
+      options.focus = {{FaultKind::pull, ms(0), ms(0), false}};
       break;
     case Planted::lifted_on_lease:
       options.ceph = options.soft_dogs = options.lease = true;

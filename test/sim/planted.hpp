@@ -112,8 +112,9 @@ enum class Planted : std::uint8_t {
   terms_forgotten,         // a restarted keeper does not know on which terms it may take grants
   boot_unpromised,         // a host times its partner's silence right after its boot
   stay_up_as_reset,        // a host that may stay up says that its lease ends in a reset
+  down_guest_unnamed,      // no problem names the guests of a silent host
 };
-inline constexpr int kPlanted = static_cast<int>(Planted::stay_up_as_reset) + 1;
+inline constexpr int kPlanted = static_cast<int>(Planted::down_guest_unnamed) + 1;
 const char* to_text(Planted planted);
 
 }  // namespace wardom::sim

@@ -16,6 +16,7 @@ namespace {
   remove_if_named("pause", Barrier::pause_kept);
   remove_if_named("maintenance", Barrier::restart_is_allowed);
   remove_if_named("snapshot", Barrier::definition_recorded);
+  remove_if_named("silence", Barrier::silence_named);
 }
 
 }  // namespace

@@ -54,6 +54,11 @@ BARRIERS = {
          "std::vector<HostId> DomainLock::acceptors() const {\n"
          "  if ({removed}) return members_;\n"),
     ],
+    "core/member/down_guests.cpp": [
+        ("silence_named",
+         "bool gives_no_sign_of_guests(HostState state) {\n",
+         "bool gives_no_sign_of_guests(HostState state) {\n  if ({removed}) return false;\n"),
+    ],
     "core/model/board.cpp": [
         ("own_lift_read",
          "    for (const auto& fence : kept.record.fences) note_fence(fence);\n",

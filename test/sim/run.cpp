@@ -264,6 +264,7 @@ Outcome run(const Options& options) {
   for (const auto& guest : d.guests)
     if (!guest.is_protected && !d.violation)
       d.fail(128, guest.name + " could not be protected in a healthy domain");
+  d.no_silence.begin();
   if (options.pacemaker) d.begin_managing();
   if (options.migrates) d.begin_moving();
   if (options.tends) d.begin_tending();
@@ -280,6 +281,8 @@ Outcome run(const Options& options) {
     repair(d);
     d.clock.run(d.clock.now() + kPause, stop);
   }
+  d.clock.run(d.clock.now() + kLongestSilence,
+              [&d] { return d.violation || !d.no_silence.awaits_check(); });
   for (const auto& host : d.hosts)
     if (host->loop && host->loop->member().level() > previous_level())
       ++d.marks["hosts at a later level"];

@@ -57,7 +57,7 @@ TEST_CASE("a_hung_host_is_fenced_ends_its_copies_and_rejoins_only_after_a_reboot
     CHECK(sim.d.verdicts.empty());
     sim.d.thaw(hung);
     CHECK(sim.within(ms(1500), [&] { return hung.qemus.empty(); }));
-    CHECK(sim.tells(victim, "barred from Ceph"));
+    CHECK(sim.tells(victim, "blocklisted by Ceph"));
     CHECK_FALSE(sim.owns_lock(victim));
     CHECK_FALSE(sim.within(ms(60000), [&] { return !hung.barred; }));
     sim.reboot(victim);
@@ -115,7 +115,7 @@ TEST_CASE("a_disarmed_domain_lets_the_later_boot_in_and_does_not_bar_it_again") 
   REQUIRE(sim.within(ms(15000), [&] { return sim.host(2).joined; }));
   CHECK_FALSE(sim.within(ms(20000), [&] { return sim.host(2).barred; }));
   CHECK(sim.d.marks["hosts blocklisted"] == 1);
-  CHECK_FALSE(sim.tells(0, "barred"));
+  CHECK_FALSE(sim.tells(0, "blocklisted"));
 }
 
 TEST_CASE("a_host_is_not_fenced_for_guests_that_could_not_start") {
@@ -212,13 +212,13 @@ TEST_CASE("the_fence_of_a_removed_host_stays_until_a_person_ends_it") {
   REQUIRE(sim.recovers(2, ms(7000)));
   sim.remove_last_host();
   CHECK_FALSE(sim.within(ms(60000), [&] { return !sim.host(2).barred; }));
-  CHECK(sim.tells(0, "no longer a member, and still barred"));
+  CHECK(sim.tells(0, "no longer a member, and still blocklisted"));
   CHECK_FALSE(sim.tells(0, "it owns"));
   sim.d.power_off(sim.host(2), true, kLateAfterOff);
   sim.d.ceph.clear_blocklist();
   sim.run_for(ms(15000));
   CHECK_FALSE(sim.host(2).barred);
-  CHECK_FALSE(sim.tells(0, "barred"));
+  CHECK_FALSE(sim.tells(0, "blocklisted"));
 }
 
 TEST_CASE("the_claims_of_a_removed_host_do_not_return_when_its_fence_ends") {

@@ -28,6 +28,7 @@
 #include "test/sim/guest_store.hpp"
 #include "test/sim/no_harm.hpp"
 #include "test/sim/no_lease.hpp"
+#include "test/sim/no_silence.hpp"
 #include "test/sim/operations.hpp"
 #include "test/sim/orphaned_move.hpp"
 #include "test/sim/planted.hpp"
@@ -790,6 +791,7 @@ struct Domain {
   Clockwork clock;
   Store store;
   NoHarm no_harm{*this};
+  NoSilence no_silence{*this};
   GuestStore guest_store{*this};
   Rollbacks rollbacks{*this};
   OrphanedMove orphaned_move{*this};
