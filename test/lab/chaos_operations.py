@@ -32,7 +32,7 @@ MOST_SNAPSHOTS = 15  # of one guest
 BACKUP = """<domainbackup mode='pull'><server transport='unix' socket='/tmp/{0}.sock'/>
   <disks><disk name='hda' backup='no'/>
   <disk name='hdb' type='file'><scratch file='/tmp/{0}.scratch'/></disk></disks></domainbackup>"""
-PLANTS = ("pause", "maintenance", "snapshot")  # test/sim/planted_daemon.cpp
+PLANTS = ("pause", "maintenance", "snapshot", "silence")  # test/sim/planted_daemon.cpp
 
 
 def plant(cluster: Cluster, bug: str) -> None:

@@ -22,6 +22,7 @@ import safety
 from chaos_faults import TABLE, Hands, start_crashed
 from chaos_judge import Act, Done, History, told, told_of_operations
 from chaos_schedule import Fault, Schedule
+from chaos_silence import SilenceWatch
 from chaos_watch import LATE_S, Watch
 from scenario_support import ROOT, Cluster, errors, eventually, lab_hosts, run
 
@@ -42,6 +43,8 @@ DESCRIPTION = """\
 A lab with Wardom on every host under mixed faults, drawn from a seed before it begins; then
 everything is healed. All the while nothing may run or write a guest twice; in the end every guest
 runs exactly once, and each of its stops and starts has a cause on record that the faults allow.
+A guest that is down for a minute must be named by a problem, and none is called running on a host
+that has stopped.
 With --own-faults only daemons are hurt, one at a time, and no guest may stop at all;
 under odd seeds Pacemaker runs on Wardom's quorum device, and is hurt too.
 With --operations, operators migrate, cancel, pause, stop, snapshot, back up, restart daemons, push
@@ -86,13 +89,16 @@ class Run:
             self.hands = Hands(self.cluster, self.acted)
             self.watch = Watch(self.cluster, self.schedule.mode == "own")
             self.operators = chaos_operations.Operators(self.hands, self.watch)
+            self.silence = SilenceWatch(self.cluster)
             self.watch.start()
+            self.silence.start()
             self.began = time.monotonic()
             try:
                 self.make_faults()
                 self.heal_and_look()
             finally:
                 self.watch.end()
+                self.silence.end()
             return self.judge()
         finally:
             self.cluster.down()
@@ -257,6 +263,8 @@ class Run:
     def judge(self) -> dict[str, Any]:
         if self.watch.violation:
             self.fail(self.watch.violation)
+        for finding in sorted(self.silence.findings):
+            self.fail(finding)
         history = History(self.schedule.lab, self.uuids, self.watch.words, self.watch.events,
                           [done for done in self.done.values()
                            if done.fault.id not in self.left_out], self.acts)

@@ -165,7 +165,7 @@ class LostNetwork(ScenarioCase):
                    self.cluster.picture)
         self.assertEqual(self.cluster.truth()["g1"]["boot"], boot)
         eventually("`why` says why", lambda: "network" in self.cluster.must(
-            "n2", "wardomctl", "why", "g1"))
+            "n2", "wardomctl", "why", "-v", "g1"))
 
 
 if __name__ == "__main__":

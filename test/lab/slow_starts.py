@@ -136,7 +136,7 @@ class Starts(ScenarioCase):
         self.cluster.lab("cut", "n1")
         for host in ("n2", "n3"):
             self.await_problem(host, "guest-start-delayed", "locked", "image lock", IMAGE)
-        self.assertIn("image lock", self.cluster.must("n3", "wardomctl", "why", "locked"))
+        self.assertIn("image lock", self.cluster.must("n3", "wardomctl", "why", "-v", "locked"))
         time.sleep(45)  # the lock outlasts the deadline of a start
         self.sh("n2", "kill $(cat /tmp/holder)")
         eventually("it runs", lambda: self.cluster.guest_view("n3", "locked").get("state")

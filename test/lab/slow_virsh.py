@@ -108,7 +108,7 @@ class UnknownImage(VirshCase):
             self.cluster.find_problems(host, "guest-fits-nowhere", "g1", "has refused")
             for host in self.cluster.host_names), explain=self.cluster.picture)
         self.assertIn("not known which is current",
-                      self.cluster.must("n1", "wardomctl", "why", "g1"))
+                      self.cluster.must("n1", "wardomctl", "why", "-v", "g1"))
         self.assertEqual(self.cluster.truth()["g1"]["running_on"], [])
 
         self.virsh("n1", "define", "/dev/stdin", stdin=newer)

@@ -95,7 +95,7 @@ class FromAnyHost(GuestCommands):
             for word in ("ambiguous", first, second):
                 self.assertIn(word, said, command)
         self.assertIn("ambiguous", self.refused(2, "n3", "migrate", "g1", "n3"))
-        self.assertIn("ambiguous", self.cluster.run("n3", "wardomctl", "why", "g1").stderr)
+        self.assertIn("ambiguous", self.cluster.run("n3", "wardomctl", "why", "-v", "g1").stderr)
         self.does("n3", "unprotect", second)
         self.assert_all_untouched()
 
@@ -113,7 +113,7 @@ class FromAnyHost(GuestCommands):
     def test_stop_start_and_migrate(self) -> None:
         self.assertEqual(self.does("n2", "stop", "g1", "--force"), "guest g1 is off\n")
         self.assert_runs("g1")
-        self.assertIn("root on n2", self.cluster.must("n1", "wardomctl", "why", "g1"))
+        self.assertIn("root on n2", self.cluster.must("n1", "wardomctl", "why", "-v", "g1"))
         self.assertIn("stays off", self.does("n2", "retry", "g1"))
         said = self.cluster.run("n3", "virsh", "create", GUEST_XML.format("g1")).stderr
         self.assertIn("`wardomctl guest start g1 --on n3`", said)

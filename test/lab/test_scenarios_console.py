@@ -70,6 +70,7 @@ class Outages(ConsoleCase):
         self.await_row("Hosts", Host="n2", State="dead", Power="off")
         where = self.await_recovery("n2")
         self.await_row("Guests", Guest="g2", State="running", Host=where["g2"])
+        self.await_row("Guests", Guest="g2", State="restarted")
         timeline = self.assert_timeline("n1", "n2", where)
         verdict = next(step for step in timeline["steps"] if step["what"] == "verdict")
         self.assert_live(self.shown_ms() - timeline["first_sign"] - verdict["t_ms"])
@@ -267,6 +268,7 @@ class Pages(ConsoleCase):
                 (f"/migrations?id={migration}", re.compile("^Migration of "), ODD_GUEST),
                 ("/balance", "Balance", "Plan"),
                 ("/health", "Health", hardware.MARKUP_NAME),
+                ("/tasks", "Tasks", ODD_GUEST, reason),
                 ("/audit", "Audit", ODD_GUEST, reason),
                 (guest, f"Guest {ODD_GUEST}", "History")):
             self.open(page, heading)

@@ -35,6 +35,26 @@ class DayToDay(ConsoleCase):
         self.await_places(g1=["n3"], g2=["n3"], g4=["n1"])
         self.assert_no_start(self.began_ms)
 
+    def test_a_rule_is_set_for_several_guests_and_is_a_task(self) -> None:
+        self.log_in("operator1", "/site")
+        self.browser.wait_text("2 host failures")
+        self.open("/domain", "Domain d1")
+        for guest in ("g2", "g3"):
+            self.browser.click("checkbox", f"Select {guest}")
+        self.browser.click("button", "Set a rule for 2 guests")
+        self.browser.find("textbox", None, self.browser.find("dialog")).send_keys("web")
+        self.assertEqual(self.violations(), [])
+        self.confirm("Set a rule for 2 guests?", "Save")
+        self.addCleanup(self.cluster.ctl, "n1", "guest", "set", "g2", "g3", "--apart", "none")
+        self.open("/rules", "Rules")
+        self.await_row("Placement rules", Rule="apart", Guests="g2, g3", State="holds")
+        self.open("/tasks", "Tasks")
+        task = self.await_row("Tasks", User="operator1", State="ok")
+        self.browser.click("link", task["Task"])
+        self.await_row("Entries of the task", Result="requested")
+        self.await_row("Entries of the task", Result="ok")
+        self.assertEqual(self.violations(), [])
+
     def test_a_broken_rule_is_listed_and_mended_by_its_button(self) -> None:
         for guest in ("g1", "g4"):
             self.cluster.ctl("n1", "guest", "set", guest, "--apart", "db")

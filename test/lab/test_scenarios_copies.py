@@ -43,7 +43,8 @@ class CopiesCase(SlipCase):
 
     def await_archived(self, host: str) -> None:
         eventually("the definition is removed", lambda: "g1" not in self.cluster.defined(host))
-        kept = re.findall(r"kept as (\S+\.xml)", self.cluster.must(host, "wardomctl", "why", "g1"))
+        kept = re.findall(r"kept as (\S+\.xml)",
+                          self.cluster.must(host, "wardomctl", "why", "-v", "g1"))
         self.assertIn("<name>g1<", self.cluster.must(host, "cat", kept[0]))
 
 

@@ -179,7 +179,7 @@ class OutdatedRecordStarts(UnrecordedDeath):
         host = self.await_elsewhere()
         other = self.cluster.others("n1", host)[0]
         eventually("another host tells the doubt", lambda: self.doubts(other))
-        self.assertIn("may be outdated", self.cluster.must(host, "wardomctl", "why", "g1"))
+        self.assertIn("may be outdated", self.cluster.must(host, "wardomctl", "why", "-v", "g1"))
         self.cluster.ctl(other, "host", "clear", host)
         eventually("the doubt is cleared", lambda: not self.doubts(other))
 
@@ -313,7 +313,7 @@ class UnheardHostOnACopy(HeldVolume):
             self.cluster.lab("service", "n3", service, "start")
         self.quiet_watch(2 * D_S + TAKEOVER_S)
         self.assertIn("may use a copy of the volume",
-                      self.cluster.must("n3", "wardomctl", "why", "n1"))
+                      self.cluster.must("n3", "wardomctl", "why", "-v", "n1"))
         self.assert_all_untouched()
 
 

@@ -102,7 +102,8 @@ class DiskCopyCase(ScenarioCase):
         lab_hosts.cut(self.cluster.record, self.cluster.record.host(host))
 
     def assert_waits_for(self, host: str) -> None:
-        self.await_problem("n3", "guest-fits-nowhere", "g1", f"on {host} alone", "--copy-storage")
+        self.await_problem("n3", "guest-fits-nowhere", "g1", f"on {host} alone",
+                           "bring that host back")
         for other in self.cluster.others(host):
             self.assert_refused(
                 self.cluster.run("n3", "wardomctl", "guest", "start", "g1", "--on", other),

@@ -72,7 +72,8 @@ class DryRun(DryRunCase):
                          {"n2": "apart", "n3": "target-maintenance"})
         note = eventually("n2 names g1", lambda: next(
             (note for note in self.stuck("n2") if note["where"] == "g1"), None), LIMIT_S)
-        self.assertIn("could not leave n1 live: n3 is in maintenance", note["what"])
+        self.assertRegex(note["what"], "from n1 would be refused now: .*; n3 is in maintenance")
+        self.assertNotIn("maintenance off", note["do"])
         self.assertFalse(self.cluster.find_problems("n2", "guest-could-not-migrate"))
         self.cluster.ctl("n1", "host", "maintenance", "off", "n3")
         named = self.cluster.ctl("n1", "guest", "migrate", "g1", "n2")

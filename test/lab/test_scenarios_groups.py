@@ -81,10 +81,10 @@ class Groups(AdminCase):
 
     def test_a_third_host_says_who_migrated_a_guest_even_after_a_restart(self) -> None:
         self.ctl("n1", "guest", "migrate", "g1", "n2")
-        eventually("n3 knows", lambda: "root" in self.ctl("n3", "why", "g1"))
+        eventually("n3 knows", lambda: "root" in self.ctl("n3", "why", "-v", "g1"))
         self.cluster.must("n3", "systemctl", "restart", "wardomd")
         eventually("n3 has read the volume", lambda: self.cluster.guest_view("n3", "g1"))
-        self.assertRegex(self.ctl("n3", "why", "g1"), "n1.*n2.*root|root.*n1.*n2")
+        self.assertRegex(self.ctl("n3", "why", "-v", "g1"), "n1.*n2.*root|root.*n1.*n2")
 
 
 @slow

@@ -101,7 +101,7 @@ class Guests(ScenarioCase):
         self.await_started_once(["g2"], ["n1", "n2", "n3"])
         view = self.cluster.guest_view("n1", "g2")
         self.assertEqual((view["wanted"], view["failures"]), ("running", 1))
-        self.assertIn("has crashed", self.cluster.must("n2", "wardomctl", "why", "g2"))
+        self.assertIn("has crashed", self.cluster.must("n2", "wardomctl", "why", "-v", "g2"))
         self.assertIn("wardom_guest_failures_total 1\n", self.cluster.must(
             "n2", sys.executable, "-c", "import urllib.request as web; print(web.urlopen("
             "'http://127.0.0.1:9177/metrics', timeout=5).read().decode())"))

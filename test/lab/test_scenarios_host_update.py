@@ -261,14 +261,21 @@ class GivenUpWithAGuestOff(UpdateCase):
         self.ctl("n1", "guest", "set", "g2", "--avoid", "n1,n3")
         words = ("host", "update", "n2", "--stop-in-place", *COUNT)
         self.give_up()
-        self.assertIn("ran on n1 has stopped g2",
-                      self.ctl("n3", "host", "update", "n1", *COUNT, code=3))
         self.assertIn("starting g2", self.ctl("n1", *words))
         self.give_up()
         self.cluster.must("n1", "touch", "--date", "2 days ago", "/var/lib/wardom/update.json")
         self.assertIn("`wardomctl guest start g2`", self.ctl("n1", *words))
         self.assertFalse(self.where().get("g2"))
         self.ctl("n1", "guest", "start", "g2")
+
+    def test_an_update_from_another_host_does_not_forget_it(self) -> None:
+        self.ctl("n1", "guest", "set", "g2", "--avoid", "n1,n3")
+        self.give_up()
+        self.ctl("n3", "host", "update", "n1", *COUNT)
+        for host in self.cluster.host_names:
+            self.await_problem(host, "update-stopped", "`wardomctl guest start g2`")
+        self.ctl("n1", "guest", "start", "g2")
+        self.await_no_problem("n3", "update-stopped")
 
     def test_it_stays_off_once_a_person_has_stopped_it(self) -> None:
         self.ctl("n1", "guest", "set", "g2", "--avoid", "n1,n3")

@@ -86,7 +86,7 @@ class HungGuest(AdminCase):
         self.assertEqual(self.qemus()["g2"], self.pids["g2"])
         self.assertEqual(self.cluster.ctl("n1", "timeline")["cause"], "guest-hang")
         self.assertIn("guest-failed", self.reports())
-        picture = re.search(r"/var/lib/wardom/\S+\.(png|ppm)", self.ctl("n1", "why", "g1"))
+        picture = re.search(r"/var/lib/wardom/\S+\.(png|ppm)", self.ctl("n1", "why", "-v", "g1"))
         self.cluster.must("n1", "test", "-s", picture[0])
 
     def test_guests_that_fall_silent_together_are_left_alone(self) -> None:

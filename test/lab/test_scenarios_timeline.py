@@ -50,7 +50,7 @@ class Timeline(ScenarioCase):
 
     def assert_why(self, asked: str, about: str, words: str) -> None:
         def why() -> str:
-            return self.cluster.run(asked, "wardomctl", "why", about).stdout
+            return self.cluster.run(asked, "wardomctl", "why", "-v", about).stdout
 
         eventually(f"`why {about}` on {asked} says: {words}", lambda: words in why(), explain=why)
 

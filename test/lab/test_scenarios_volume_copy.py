@@ -60,7 +60,8 @@ class HostOnACopy(CopyCase):
             self.assertFalse(self.cluster.services("n3")[service]["running"], service)
 
     def why_names_a_copy(self, about: str) -> bool:
-        return "may use a copy of the volume" in self.cluster.must("n3", "wardomctl", "why", about)
+        return "may use a copy of the volume" in self.cluster.must(
+            "n3", "wardomctl", "why", "-v", about)
 
     def test_setup_refuses_and_a_start_by_hand_takes_no_guest(self) -> None:
         self.stop_n3_and_name_a_copy()
@@ -82,7 +83,7 @@ class HostOnACopy(CopyCase):
         for host in RUNNING:
             self.assertTrue(matching(heard, "host-storage-cut", host, "volume.path"), heard)
             eventually(f"n3 says that {host} may use a copy", lambda: self.why_names_a_copy(host),
-                       explain=lambda: self.cluster.must("n3", "wardomctl", "why", host))
+                       explain=lambda: self.cluster.must("n3", "wardomctl", "why", "-v", host))
 
         for host in self.cluster.host_names:
             self.cluster.must(host, "systemctl", "restart", "wardomd")

@@ -334,7 +334,7 @@ class RollbackOfAHold(WriterCase):
             lab_hosts.chassis(cluster.record, cluster.record.host(host), "set", "power", "1")
         self.quiet_watch(35.0)
         for host in ("n2", "n3"):
-            self.assertIn("no watchdog lease", cluster.must(host, "wardomctl", "why", "n1"))
+            self.assertIn("no watchdog lease", cluster.must(host, "wardomctl", "why", "-v", "n1"))
         for service in ("keeper", "wardomd"):
             cluster.lab("service", "n1", service, "start")
         eventually("all hosts are alive", cluster.all_alive, RECOVERY_S, cluster.picture)
