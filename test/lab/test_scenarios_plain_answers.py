@@ -40,6 +40,20 @@ class SilentHost(ScenarioCase):
 
 
 @slow
+class JustProtected(ScenarioCase):
+    up_words = ("--hosts", "3", "--guests", "3")
+
+    def test_it_is_not_named_as_lost_without_protection(self):
+        self.cluster.ctl("n2", "guest", "unprotect", "g2")
+        self.quiet_watch(15.0)  # for the report of n2 to name it
+        self.cluster.must("n2", "sh", "-ec", "wardomctl guest protect g2; pkill -STOP -x wardomd")
+        self.cluster.lab("cut", "n2")
+        self.await_recovery("n2")
+        self.quiet_watch(5.0)
+        self.assertNotIn("not protected", self.cluster.must("n1", "wardomctl", "timeline"))
+
+
+@slow
 class NeverProvedDead(ScenarioCase):
     up_words = ("--hosts", "3", "--guests", "3", "--no-watchdog")
 

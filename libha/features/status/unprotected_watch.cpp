@@ -80,7 +80,10 @@ bool UnprotectedWatch::record_loss(const Sight& sight, HostId host, Remembered& 
       now.at - *guests.proved_at < kDeciderRecordsWithin)
     return false;
   const auto running = running_names(sight);
-  std::erase_if(guests.names, [&](const std::string& name) { return running.contains(name); });
+  // The host's last report may be older than a guest's protection.
+  std::erase_if(guests.names, [&](const std::string& name) {
+    return running.contains(name) || member.guest_called(name).has_value();
+  });
   if (guests.names.empty()) return true;
   auto note =
       core::host_note(core::Severity::error, "libvirt", host,
