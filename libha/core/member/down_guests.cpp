@@ -25,6 +25,13 @@ const Claim& with_refused_start(const GuestFacts& facts, const Claim& newest) {
   return found == facts.claims.end() ? newest : *found;
 }
 
+// Its disks may have stalled for long before that, and the problem about them has ended with its
+// QEMU.
+bool restarts_elsewhere(const Board& board, GuestId guest) {
+  const auto& entry = *board.guests().at(guest).newest()->entry;
+  return entry.anew == Anew::elsewhere && entry.failures > 0;
+}
+
 }  // namespace
 
 bool gives_no_sign_of_guests(HostState state) {
@@ -80,8 +87,10 @@ std::vector<DownGuest> DownGuests::all(const std::vector<HostView>& hosts) const
 void DownGuests::check(const std::vector<HostView>& hosts, Instant now) {
   next_check_ = now + kDownCheckInterval;
   auto before = std::exchange(since_, {});
-  for (const auto& one : all(hosts))
-    since_[one.guest] = before.try_emplace(one.guest, now).first->second;
+  for (const auto& one : all(hosts)) {
+    const auto first = restarts_elsewhere(board_, one.guest) ? now - kNormalTransition : now;
+    since_[one.guest] = std::min(first, before.try_emplace(one.guest, now).first->second);
+  }
 }
 
 std::vector<DownGuest> DownGuests::list(const std::vector<HostView>& hosts, bool reads_volume,
@@ -90,7 +99,8 @@ std::vector<DownGuest> DownGuests::list(const std::vector<HostView>& hosts, bool
   auto guests = all(hosts);
   std::erase_if(guests, [&](const DownGuest& one) {
     if (!reads_volume && one.kind != Kind::silent && one.kind != Kind::off_here) return true;
-    if (one.kind == Kind::silent || one.kind == Kind::lost || one.kind == Kind::failed)
+    if (one.kind == Kind::silent || one.kind == Kind::lost || one.kind == Kind::failed ||
+        restarts_elsewhere(board_, one.guest))
       return false;
     const auto since = since_.find(one.guest);
     return since == since_.end() || now - since->second < kNormalTransition;
