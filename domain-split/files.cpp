@@ -84,7 +84,7 @@ std::string with_tables(std::string text, const Site& site, const std::vector<Do
     return std::any_of(config.domains.begin(), config.domains.end(),
                        [&](const DomainConfig& one) { return one.name == name; });
   };
-  // A host that lives through outages of the volume is never proved dead by its silence.
+  // Earlier releases refuse a guardian beside this line.
   const auto volume = check_config(text).config.volume;
   const bool guarded = !(volume.outage_given && volume.ride_out);
   for (const auto& domain : domains) {

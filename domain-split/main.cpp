@@ -130,10 +130,6 @@ int put(const Options& options, const Files& files, const char* next) {
                                     : write_files(options.folder, files);
   if (!done) return fail(done.error().message, kFailed);
   if (!options.dry_run) std::cout << next;
-  const auto domains = check_config(files.front().text).config.domains;
-  if (std::any_of(domains.begin(), domains.end(),
-                  [](const DomainConfig& one) { return one.guardian != DomainId{}; }))
-    (options.dry_run ? std::cerr : std::cout) << kGuardianCost;
   return 0;
 }
 

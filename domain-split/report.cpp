@@ -240,8 +240,7 @@ json::value to_json(const Plan& plan) {
 std::string to_text(const Plan& plan, bool all, const Paint& paint) {
   return count_of(plan.site.hosts.size(), "host") + " in " +
          count_of(plan.domains.size(), "domain") + "\n\n" + domain_table(plan, paint) + "\n" +
-         loss_table(plan, all, paint) + uncounted(plan.site) + "\n" + comparison(plan, paint) +
-         (plan.domains.size() > 1 ? std::string("\n") + kGuardianCost : "");
+         loss_table(plan, all, paint) + uncounted(plan.site) + "\n" + comparison(plan, paint);
 }
 
 }  // namespace wardom::split

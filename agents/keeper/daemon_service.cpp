@@ -131,6 +131,7 @@ void DaemonService::publish(Slot& slot) const {
   slot.load = view_.load;
   slot.seeks = view_.seeks;
   slot.unasked = unasked_;
+  slot.watched = view_.watched;
 }
 
 wire::KeeperMessage DaemonService::hello(const wire::Hello& hello, std::int32_t pid) {
@@ -210,6 +211,7 @@ void DaemonService::take_published(const wire::PublishRequest& request) {
   watch_.published(request.progress, raw_now());
   view_ = request;
   unasked_ = view_.unasked;
+  guardian_ = view_.guardian;
   vote_.on_published(view_.votes_under, std::chrono::milliseconds{view_.vote_lasts_ms});
   daemon_levels_ = view_.speaks;
   if (view_.majority.directory != 0) majority_ = view_.majority;  // else it does not know yet

@@ -71,6 +71,7 @@ class DaemonService {
   // The daemon's part of a heartbeat.
   void publish(Slot& slot) const;
   bool is_at_work() const { return view_.progress != 0 && !grants_only_; }
+  [[nodiscard]] DomainId guardian() const { return guardian_.value_or(options_.guardian); }
   [[nodiscard]] const MajorityTerms& majority() const { return majority_; }
   // What the last daemon spoke, also an earlier keeper's; none: nobody knows of one.
   [[nodiscard]] std::optional<Levels> daemon_levels() const { return daemon_levels_; }
@@ -111,6 +112,7 @@ class DaemonService {
 
   // Of the last daemon, so that the next one can go on in an outage.
   MajorityTerms majority_;
+  std::optional<DomainId> guardian_;
   std::vector<HostId> unasked_;
   std::optional<Levels> daemon_levels_;
   VoteStatement vote_;

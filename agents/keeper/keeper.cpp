@@ -271,7 +271,7 @@ void Keeper::beat(Instant now) {
   slot.w_ms = lease.w_ms;
   slot.w_fingerprint = lease.fingerprint;
   daemon_.publish(slot);
-  slot.rides_out = options_.ride_out && !over();
+  state_ride_out(slot, options_.ride_out && !over(), daemon_.guardian(), r.level);
   if (r.level >= kThirdLevel && !over()) slot.majority = daemon_.majority();
   slot.follows_own_boot = r.follows_own_boot;
   slot.resets = r.resets;

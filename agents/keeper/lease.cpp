@@ -30,7 +30,7 @@ void write_ride(std::ostream& out, const Ride::Kept& ride) {
       << ride.majority.directory << ' ' << ride.granted_by_all.since_boot.count() << ' '
       << ride.unasked.size();
   for (const HostId host : ride.unasked) out << ' ' << host.value;
-  out << " end\n";
+  out << ' ' << ride.guardian.value << " end\n";
 }
 
 std::optional<Ride::Kept> read_ride(std::istream& in) {
@@ -42,6 +42,7 @@ std::optional<Ride::Kept> read_ride(std::istream& in) {
   ride.granted_by_all = Instant{Duration{granted}};
   ride.unasked.resize(unasked);
   for (HostId& host : ride.unasked) in >> host.value;
+  in >> ride.guardian.value;
   std::string end;
   return in >> end && end == "end" ? std::optional(ride) : std::nullopt;
 }
@@ -168,7 +169,7 @@ bool Lease::begin(Duration t_f, Duration late, const Incarnation& incarnation, b
 
 void Lease::submitted(Instant at, const Slot& slot) {
   const auto before = ride_terms();
-  if (ride_) ride_->submitted(at, slot.unasked, slot.majority);
+  if (ride_) ride_->submitted_slot(at, slot);
   keep_if_changed(before);
 }
 

@@ -71,6 +71,7 @@ Result<Options> configured(const Arguments& arguments, const std::string& file,
   options.cluster = c.cluster.name;
   options.disk_interval = c.timing.disk_interval;
   options.feed_window = c.timing.feed_window;
+  options.guardian = c.find_domain(host->domain)->guardian;
   options.ride_out = c.volume.ride_out;
   if (c.watchdog.device) options.watchdog_device = c.watchdog.device->string();
   options.watchdog_timeout = c.watchdog.timeout;

@@ -29,6 +29,7 @@ struct Options {
   DomainId domain{1};
   Duration disk_interval{};
   Duration feed_window{};  // T_F of timing.profile; what counts is the volume's
+  DomainId guardian{};   // until a daemon names it
   bool ride_out{false};  // libha/core/detect/outage.hpp
   std::string run_dir{"/run/wardom"};
   std::string socket;

@@ -3,6 +3,8 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/classification.hpp>
+#include <boost/algorithm/string/split.hpp>
 #include <iostream>
 #include <memory>
 #include <optional>
@@ -66,7 +68,27 @@ std::optional<std::string> confirmed(const WordOptions& options, const api::Host
   return boot;
 }
 
+// Of a silent domain. It ends at the first host that is refused.
+int confirm_several_dead(const WordOptions& options) {
+  std::vector<std::string> hosts;
+  std::vector<std::string> boots;
+  boost::split(hosts, options.host, boost::is_any_of(","));
+  boost::split(boots, options.seen_off, boost::is_any_of(","));
+  if (hosts.size() != boots.size() || options.stays_off)
+    return fail(kUsage, "host confirm-dead: several hosts need --yes-i-saw-it-off with one "
+                        "incarnation each, and no --stays-off; see `wardomctl status`");
+  for (std::size_t i = 0; i + 1 < hosts.size(); ++i) {
+    const auto answer = call<api::ConfirmDead>(
+        options.socket, {.host = hosts[i], .incarnation = boots[i]}, kOperatorPatience, who());
+    if (answer.exit_code != kDone) return fail(answer.exit_code, answer.error);
+    if (!options.as_json) std::cout << printable(hosts[i]) << " counts as dead\n";
+  }
+  return say<api::ConfirmDead>(options, {.host = hosts.back(), .incarnation = boots.back()},
+                               hosts.back() + " counts as dead");
+}
+
 int confirm_dead(const WordOptions& options) {
+  if (options.host.find(',') != std::string::npos) return confirm_several_dead(options);
   if (options.stays_off)
     return say<api::ConfirmDead>(
         options, {.host = options.host, .stays_off = true},
@@ -342,7 +364,7 @@ void add_hosts(CLI::App& host, const std::shared_ptr<WordOptions>& options) {
                      "Confirm that a host is switched off, so that its guests start elsewhere");
   dead->add_option("--yes-i-saw-it-off", options->seen_off,
                    "The incarnation that was seen off, as `host show` prints it; instead of the "
-                   "typed confirmation");
+                   "typed confirmation. For several hosts, give both as lists with commas");
   dead->add_flag("--stays-off", options->stays_off,
                  "While hosts lack the state volume: you keep this host off until it is back, "
                  "which stops their countdown");

@@ -62,10 +62,10 @@ void print_costs(const Geometry& g) {
             << "\n(3/4 T_F) KILLS ITS PROTECTED GUESTS, and by " << span_text(sums.resets_ms)
             << " (T_F + W) its watchdog resets it.\nFrom " << span_text(g.t_f_ms / 2)
             << " (T_F/2) on it starts and decides nothing; without a lease it does only that.\n"
-               "With [volume] outage = \"ride-out\", the default without a guardian, an outage\n"
-               "that all hosts of a domain see harms none of them, for as long as each that is\n"
-               "not proved dead is up and hears the others. A majority of them, also with a\n"
-               "guardian, is enough for [volume] majority_timeout.\n\n"
+               "With [volume] outage = \"ride-out\", the default, an outage that all hosts of a\n"
+               "domain see harms none of them, for as long as each that is not proved dead is\n"
+               "up and hears the others and their guardian. A majority of them is enough for\n"
+               "[volume] majority_timeout.\n\n"
                "Before a silent host's guests start elsewhere, one proof of its death must come:\n";
   TextTable table({"PROOF", "COMES", "GUESTS START"});
   const auto later = [](std::uint64_t ms) {

@@ -34,13 +34,13 @@ Result<void> Adapters::open_power() {
     put(core::BmcIdentified{bmc.host, bmc.guid});
   };
   auto power = HostPower::create(
-      config.timing, config.members(context_.self.domain), context_.self.id,
+      config.timing, polled_hosts(config, context_.self.domain), context_.self.id,
       {context_.arrives<port::PowerReading>(), context_.arrives<port::PowerOffSent>(), identified});
   if (!power) return power.error();
   power_ = std::move(power).value();
-  outlets_ = std::make_unique<fence_agent::AgentOutlets>(config.power_devices,
-                                                         domain_outlets(config, context_.self),
-                                                         context_.is_input<core::OutletAnswer>());
+  outlets_ = std::make_unique<fence_agent::AgentOutlets>(
+      config.power_devices, polled_outlets(config, context_.self.domain),
+      context_.is_input<core::OutletAnswer>());
   return success();
 }
 

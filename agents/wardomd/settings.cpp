@@ -1,5 +1,7 @@
 #include "agents/wardomd/settings.hpp"
 
+#include <algorithm>
+#include <iterator>
 #include <random>
 #include <thread>
 
@@ -11,9 +13,35 @@
 namespace wardom::daemon {
 namespace {
 
+// Each BMC has a thread.
+constexpr std::size_t kMaxOtherPolledHosts = 256;
+
+// The hosts of the domains that this one guards, and then those of its guardian.
+std::vector<const HostConfig*> neighbours_of(const Config& config, DomainId own) {
+  std::vector<const HostConfig*> hosts;
+  const auto add = [&](DomainId domain) {
+    std::ranges::copy(config.members(domain), std::back_inserter(hosts));
+  };
+  for (const auto& domain : config.domains)
+    if (domain.guardian == own) add(domain.id);
+  const auto* guardian = config.find_domain(config.find_domain(own)->guardian);
+  if (guardian != nullptr && guardian->guardian != own) add(guardian->id);
+  return hosts;
+}
+
+template <class Devices>
+void add_devices(Devices& devices, const HostConfig& host, const Config& config) {
+  if (host.bmc) devices.bmc_names[host.id] = bmc_name(*host.bmc);
+  if (host.bmc && host.bmc->guid) devices.bmc_guids[host.id] = *host.bmc->guid;
+  for (const auto& set : fence_agent::confirmed_sets(host))
+    devices.outlets[host.id].push_back(fence_agent::settings_of(set, config.power_devices));
+}
+
 core::GuardSettings guard_of(const Config& config, DomainId own) {
   core::GuardSettings guard;
   guard.own = own;
+  for (const auto* host : polled_hosts(config, own))
+    if (host->domain != own) add_devices(guard.devices, *host, config);
   guard.outdated_record_waits = config.guests.outdated_record_waits;
   for (const auto& domain : config.domains) {
     if (domain.id == own) {
@@ -41,9 +69,17 @@ std::vector<HostId> member_ids(const Config& config, DomainId domain) {
   return ids;
 }
 
-fence_agent::SetsByHost domain_outlets(const Config& config, const HostConfig& self) {
+std::vector<const HostConfig*> polled_hosts(const Config& config, DomainId own) {
+  auto hosts = config.members(own);
+  auto others = neighbours_of(config, own);
+  others.resize(std::min(others.size(), kMaxOtherPolledHosts));
+  hosts.insert(hosts.end(), others.begin(), others.end());
+  return hosts;
+}
+
+fence_agent::SetsByHost polled_outlets(const Config& config, DomainId own) {
   fence_agent::SetsByHost sets;
-  for (const auto* host : config.members(self.domain))
+  for (const auto* host : polled_hosts(config, own))
     sets[host->id] = fence_agent::confirmed_sets(*host);
   return sets;
 }
@@ -59,13 +95,7 @@ core::MemberSettings settings_of(const Config& config, const HostConfig& self) {
   settings.members = member_ids(config, self.domain);
   for (const auto* host : config.members(self.domain))
     if (host->bmc && host->id != self.id) settings.with_bmc.push_back(host->id);
-  for (const auto* host : config.members(self.domain))
-    if (host->bmc && host->bmc->guid) settings.bmc_guids[host->id] = *host->bmc->guid;
-  for (const auto& [host, sets] : domain_outlets(config, self))
-    for (const auto& set : sets)
-      settings.outlets[host].push_back(fence_agent::settings_of(set, config.power_devices));
-  for (const auto* host : config.members(self.domain))
-    if (host->bmc) settings.bmc_names[host->id] = bmc_name(*host->bmc);
+  for (const auto* host : config.members(self.domain)) add_devices(settings, *host, config);
   settings.guard = guard_of(config, self.domain);
   settings.timing = config.timing;
   settings.config_digest = told_digest(config, self.domain);
@@ -102,6 +132,8 @@ BeatOptions links_of(const Config& config, const HostConfig& self) {
   options.own = {self.mgmt, self.storage};
   for (const auto* host : config.members(self.domain))
     if (host->id != self.id) options.peers.push_back({host->id, {host->mgmt, host->storage}});
+  for (const auto* host : neighbours_of(config, self.domain))
+    options.others.push_back({host->id, {host->mgmt, host->storage}});
   return options;
 }
 

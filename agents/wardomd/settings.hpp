@@ -16,7 +16,9 @@ namespace wardom::daemon {
 std::uint64_t draw();
 
 std::vector<HostId> member_ids(const Config& config, DomainId domain);
-fence_agent::SetsByHost domain_outlets(const Config& config, const HostConfig& self);
+// Whose power devices a host of that domain may read: its members', its wards' and its guardian's.
+std::vector<const HostConfig*> polled_hosts(const Config& config, DomainId own);
+fence_agent::SetsByHost polled_outlets(const Config& config, DomainId own);
 unsigned parallel_starts_of(const Config& config);
 core::MemberSettings settings_of(const Config& config, const HostConfig& self);
 BeatOptions links_of(const Config& config, const HostConfig& self);

@@ -604,7 +604,6 @@ class Reader {
   }
 
   void check_guardians() {
-    if (!guardians_.empty() && !config_.volume.outage_given) config_.volume.ride_out = false;
     const auto report = [&](const Place& place, std::string what) {
       problems_.push_back({place.line, place.column, "domain.guardian", std::move(what)});
     };
@@ -618,10 +617,6 @@ class Reader {
         report(place, no_domain(name));
       else if (guardian->id == domain)
         report(place, "names the domain itself; give another one, or leave it out");
-      else if (config_.volume.ride_out)
-        report(place, "does not go with `volume.outage = \"ride-out\"`: silence never proves a "
-                      "host dead that lives through outages of any length; remove `outage`, and "
-                      "hosts ride out for `volume.majority_timeout`");
       else if (ward != config_.domains.end())
         ward->guardian = guardian->id;
     }

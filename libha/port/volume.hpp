@@ -146,6 +146,8 @@ struct SelfView {
   // While the volume is not served: the boot ids of members whose BMCs credibly read off.
   std::vector<Bits128> off_boots{};
   Duration vote_lasts{};  // `votes_under` lapses so long after the daemon has gone
+  DomainId guardian{};    // Slot; it stays when the daemon has gone
+  WatchedDevices watched{};  // Slot
 };
 
 struct VolumeEvents {
@@ -187,6 +189,7 @@ class Volume {
   // to time it anew: the window reaches to T_F after the stamp. The keeper takes that only for a
   // stamp of its own and a window that has not ended, and only where its newest heartbeats, as they
   // stand on the volume or may come to stand there, name every member of `unasked`.
+  // Those of all count only with the grant of the guardian that those heartbeats name.
   // The grants of a majority count only as far as the MajorityTerms of those heartbeats allow.
   virtual void extend(const Grants& grants) = 0;
 

@@ -312,7 +312,7 @@ void Loop::take_datagram(const port::Datagram& datagram, core::Now now, core::Or
   if (beat && !options_.member.speaks.has(beat.value().level))
     beat = wire::BeatError::unknown_version;
   if (!beat) {
-    if (take_relayed(datagram)) return;
+    if (take_message(datagram, now, orders)) return;
     if (beat.error() == wire::BeatError::unknown_version) take_other_level(datagram, now, orders);
     const auto reason = static_cast<std::size_t>(beat.error());
     if (reason < refusals_.beats.size() && refusals_.beats[reason]++ == 0)
@@ -331,12 +331,19 @@ void Loop::take_datagram(const port::Datagram& datagram, core::Now now, core::Or
   if (keys_.next() != nullptr) keys_.on_heard(seen.beat.from, under_next, now.at);
 }
 
-// The relay tells a replay, and so the copy from the other link.
-bool Loop::take_relayed(const port::Datagram& datagram) {
+// Whoever takes a message tells a replay, and so the copy from the other link.
+bool Loop::take_message(const port::Datagram& datagram, core::Now now, core::Orders& orders) {
   auto decoded = wire::decode_ring_message(keys_.present(), datagram.bytes);
   if (const auto* next = keys_.next(); !decoded && next != nullptr)
     decoded = wire::decode_ring_message(*next, datagram.bytes);
   if (!decoded) return false;
+  const auto for_the_core = [&](const auto* one) {
+    if (one != nullptr && one->to == options_.member.self) member_.step(*one, now, orders);
+    return one != nullptr;
+  };
+  if (for_the_core(std::get_if<WardRequest>(&decoded.value())) ||
+      for_the_core(std::get_if<GuardianReply>(&decoded.value())))
+    return true;
   const auto* request = std::get_if<wire::RelayRequest>(&decoded.value());
   const auto* reply = std::get_if<wire::RelayReply>(&decoded.value());
   if (request != nullptr && member_.evidence().has(request->from)) events_.relay_request(*request);
@@ -345,7 +352,9 @@ bool Loop::take_relayed(const port::Datagram& datagram) {
 }
 
 void Loop::say_by_datagram(HostId to, const wire::RingMessage& message) {
-  const auto bytes = wire::encode_ring_message(keys_.sends(), message, member_.level());
+  // A guardian replies to its ward whatever its own domain's level is.
+  const Level level = std::max(member_.level(), wire::first_level_of(message));
+  const auto bytes = wire::encode_ring_message(keys_.sends(), message, level);
   if (bytes.size() > port::kMaxDatagramBytes) return;
   for (const Link link : {Link::mgmt, Link::storage}) ports_.beats.send(to, link, bytes);
 }
@@ -421,7 +430,8 @@ void Loop::take_ring(const port::RingMessage& message, core::Now now, core::Orde
                       [&](const wire::ReportAnswer& answer) {
                         if (answer.from == message.from && answer.to == options_.member.self)
                           events_.report_answered(answer);
-                      }},
+                      },
+                      [](const WardRequest&) {}, [](const GuardianReply&) {}},
              decoded.value());
 }
 
@@ -564,12 +574,14 @@ void Loop::keep_journal(const core::Orders& orders, Instant now) {
 void Loop::carry_out(core::Orders& orders, core::Now now) {
   write_records(orders);
   for (const auto& beat : orders.beats) send_beat(beat, orders.words, now.wall);
+  for (const auto& message : orders.guardian_messages)
+    std::visit([this](const auto& one) { say_by_datagram(one.to, one); }, message);
   for (const auto& publish : orders.publish)
     ports_.volume.publish({++progress_, publish.sees_mgmt, publish.sees_storage,
                            publish.sees_disk, publish.load, publish.unasked,
                            publish.votes_under, publish.yielded, publish.level,
                            publish.speaks, publish.seeks, publish.majority, publish.off_boots,
-                           publish.vote_lasts});
+                           publish.vote_lasts, publish.guardian, publish.watched});
   for (const auto& grants : orders.extends) ports_.volume.extend(grants);
   for (const auto& vote : orders.votes) ports_.quorum.vote(vote);
   for (const auto& one : orders.hurries) ports_.ring.hurry(one.hurry);

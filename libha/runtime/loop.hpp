@@ -117,7 +117,7 @@ class Loop {
   DeviceRounds& devices() { return devices_; }
   // To all members: what the owner of the loop has to ask and to answer by itself.
   void say(const wire::RingMessage& message) { send_to_ring(message); }
-  // A relay's request or reply, on both links. One that is too large for that is dropped.
+  // On both links. One that is too large for that is dropped.
   void say_by_datagram(HostId to, const wire::RingMessage& message);
   // This run of the daemon, at its newest beat.
   wire::RelayAddress address() const { return {options_.member.self, options_.run, sequence_[0]}; }
@@ -141,7 +141,7 @@ class Loop {
   void take(const Arrival& arrival, core::Now now, core::Orders& orders);
   void take_cells(const port::ReadDone& done, core::Now now, core::Orders& orders);
   void take_datagram(const port::Datagram& datagram, core::Now now, core::Orders& orders);
-  bool take_relayed(const port::Datagram& datagram);
+  bool take_message(const port::Datagram& datagram, core::Now now, core::Orders& orders);
   void take_other_level(const port::Datagram& datagram, core::Now now, core::Orders& orders);
   void take_ring(const port::RingMessage& message, core::Now now, core::Orders& orders);
   core::CellSeen decode(Ticket ticket, const port::CellRead& read);

@@ -17,7 +17,7 @@ constexpr std::uint8_t kAllFlags =
     kVolumeOk | kHypervisorOk | kLeaving | kReleased | kRestarting;
 constexpr std::size_t kBmcSessionsBytes = 51;
 constexpr std::size_t kThirdLevelBytes = 8 + 8 + 32 + 24;
-constexpr std::size_t kFourthLevelBytes = 3 + 16 + 8 + 8 + 8 + 28;
+constexpr std::size_t kFourthLevelBytes = 3 + 16 + 8 + 8 + 8 + 28 + 7 + 8;
 constexpr std::size_t kBeatLevelAt = 4;
 constexpr std::size_t kBeatHeadBytes = 12;  // what is the same in every level
 
@@ -103,6 +103,12 @@ void write_fourth_level(FixedWriter& out, const Beat& beat) {
   out.u64(outage.by_operator.serial);
   out.u32(outage.by_operator.hold_s);
   out.members(outage.by_operator.stays_off);
+  out.u16(outage.guardian.domain.value);
+  out.flag(outage.guardian.answers);
+  out.u16(outage.guardian.missing.value);
+  out.u8(static_cast<std::uint8_t>(outage.guardian.disks));
+  out.flag(outage.guardian.awaits_takeover);
+  out.u64(beat.word.guardian_granted);
 }
 
 void read_fourth_level(Reader& in, Beat& beat) {
@@ -115,6 +121,9 @@ void read_fourth_level(Reader& in, Beat& beat) {
   outage.clock = Instant{Duration{in.i64()}};
   beat.word.echo = Instant{Duration{in.i64()}};
   outage.by_operator = {in.u64(), in.u32(), in.members()};
+  outage.guardian = {DomainId{in.u16()}, in.flag(), HostId{in.u16()},
+                     in.enumeration(GuestDisks::no_guest), in.flag()};
+  beat.word.guardian_granted = in.u64();
 }
 
 Beat read_body(Reader& in, Link link, std::uint8_t flags) {

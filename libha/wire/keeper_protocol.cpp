@@ -35,6 +35,7 @@ enum class Type : std::uint8_t {
 constexpr ProtocolVersions kSpoken{6, 8};
 constexpr std::uint16_t kMajorityVersion = 7;
 constexpr std::uint16_t kVoteLapseVersion = 8;
+constexpr std::uint16_t kGuardianVersion = 8;
 
 constexpr std::size_t kCellBytes = 5;
 constexpr std::size_t kListedLeast = 16 + 1 + 4 + 4 + 8 + 2;
@@ -146,6 +147,13 @@ struct Body {
       out.u64(m.majority.machines);
     }
     if (version >= kVoteLapseVersion) out.u32(m.vote_lasts_ms);
+    if (version >= kGuardianVersion) {
+      out.flag(m.guardian.has_value());
+      if (m.guardian) out.u16(m.guardian->value);
+      out.u64(m.watched.digest);
+      out.members(m.watched.bmcs);
+      out.members(m.watched.outlets);
+    }
     return Type::publish;
   }
   Type operator()(const ListStartRequest& m) {
@@ -172,6 +180,7 @@ struct Body {
       out.u64(m.grants.majority_of);
       out.u64(m.grants.off_in);
     }
+    if (version >= kGuardianVersion) out.u16(m.grants.guardian.value);
     return Type::extend;
   }
   Type operator()(const AskStampMessage& m) {
@@ -307,6 +316,10 @@ PublishRequest publish_request(Reader& in, std::uint16_t version) {
   m.seeks = in.flag();
   if (version >= kMajorityVersion) m.majority = {in.u32(), in.u64(), in.u64()};
   if (version >= kVoteLapseVersion) m.vote_lasts_ms = in.u32();
+  if (version >= kGuardianVersion) {
+    if (in.flag()) m.guardian = DomainId{in.u16()};
+    m.watched = {in.u64(), in.members(), in.members()};
+  }
   if (m.majority.timeout_ms > whole_ms(kMajorityTimeoutMax)) in.fail();
   return m;
 }
@@ -461,6 +474,7 @@ Result<DaemonMessage> decode_daemon_frame(View frame, std::uint16_t version) {
       m.grants.majority_of = in.u64();
       m.grants.off_in = in.u64();
     }
+    if (version >= kGuardianVersion) m.grants.guardian = DomainId{in.u16()};
     message = std::move(m);
   } else {
     return failure("keeper protocol: not a daemon's message");

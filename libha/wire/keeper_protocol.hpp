@@ -76,7 +76,9 @@ struct PublishRequest {
   Levels speaks;             // what the daemon speaks
   bool seeks{false};
   MajorityTerms majority{};  // from version 7 on
-  std::uint32_t vote_lasts_ms{0};  // from version 8 on
+  std::uint32_t vote_lasts_ms{0};  // from version 8 on, as the rest
+  std::optional<DomainId> guardian{};  // none: the daemon does not say
+  WatchedDevices watched{};
   friend bool operator==(const PublishRequest&, const PublishRequest&) = default;
 };
 

@@ -8,6 +8,7 @@
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/wire/balance_records.hpp"
+#include "libha/wire/guardian_messages.hpp"
 #include "libha/wire/wishes.hpp"
 
 namespace wardom::wire {
@@ -184,6 +185,8 @@ MessageKind kind_of(const ReportAsk&) { return kReportAskKind; }
 MessageKind kind_of(const ReportAnswer&) { return kReportAnswerKind; }
 MessageKind kind_of(const RelayRequest&) { return kRelayRequestKind; }
 MessageKind kind_of(const RelayReply&) { return kRelayReplyKind; }
+MessageKind kind_of(const WardRequest&) { return kWardRequestKind; }
+MessageKind kind_of(const GuardianReply&) { return kGuardianReplyKind; }
 
 Level first_level_of_kind(MessageKind kind) {
   if (kind >= kFourthOperatorAskKind) return kFourthLevel;
@@ -384,6 +387,10 @@ Result<RingMessage> decode_ring_message(const Key& key, View sealed) {
     message = read_relay_request(in);
   else if (opened.value().kind == kRelayReplyKind)
     message = read_relay_reply(in);
+  else if (opened.value().kind == kWardRequestKind)
+    message = read_ward_request(in);
+  else if (opened.value().kind == kGuardianReplyKind)
+    message = read_guardian_reply(in);
   else
     return failure("ring message: unknown kind " + std::to_string(opened.value().kind.value));
   if (!in.complete()) return failure("ring message: malformed");

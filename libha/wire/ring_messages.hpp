@@ -42,6 +42,9 @@ inline constexpr MessageKind kThirdOperatorAskKind{35};
 // From format level 4 on: an OperatorAsk that names tagged settings.
 inline constexpr MessageKind kFourthOperatorAskKind{36};
 inline constexpr MessageKind kHostReportWithCommandsKind{37};
+// Between domains, by datagram only.
+inline constexpr MessageKind kWardRequestKind{38};
+inline constexpr MessageKind kGuardianReplyKind{39};
 inline constexpr std::size_t kMaxStepNameBytes = 32;
 inline constexpr std::size_t kMaxStepTextBytes = 500;
 inline constexpr std::size_t kMaxAnswerBytes = 500;
@@ -142,7 +145,7 @@ struct ReportAnswer {
 using RingMessage = std::variant<core::PleaseAssign, StepMessage, core::OperatorAsk,
                                  core::OperatorAnswer, KeyWord, DeviceAsk, DeviceAnswer,
                                  ReportAsk, ReportAnswer, RelayRequest, RelayReply, HostReport,
-                                 core::HostDemand, core::BalanceAdvice>;
+                                 core::HostDemand, core::BalanceAdvice, WardRequest, GuardianReply>;
 
 // The lowest format level that has this kind of message.
 Level first_level_of(const RingMessage& message);

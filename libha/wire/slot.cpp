@@ -48,7 +48,13 @@ Bytes encode_slot(const Slot& s, Level level) {
   if (level >= kFourthLevel) out.flag(s.resets);
   if (level >= kFourthLevel)
     for (const auto word : s.changed.words) out.u64(word);
-  if (level >= kFourthLevel) out.u32(s.lost_holds);
+  if (level >= kFourthLevel) {
+    out.u32(s.lost_holds);
+    out.u16(s.guardian.value);
+    out.u64(s.watched.digest);
+    out.members(s.watched.bmcs);
+    out.members(s.watched.outlets);
+  }
   return Bytes(room.begin(), room.begin() + out.size());
 }
 
@@ -92,7 +98,11 @@ Result<Slot> decode_slot(View payload, Level level) {
   if (level >= kFourthLevel) s.resets = in.flag();
   if (level >= kFourthLevel)
     for (auto& word : s.changed.words) word = in.u64();
-  if (level >= kFourthLevel) s.lost_holds = in.u32();
+  if (level >= kFourthLevel) {
+    s.lost_holds = in.u32();
+    s.guardian = DomainId{in.u16()};
+    s.watched = {in.u64(), in.members(), in.members()};
+  }
   if (!in.complete()) return failure("slot: malformed");
   if (s.majority.timeout_ms > whole_ms(kMajorityTimeoutMax))
     return failure("slot: its majority timeout is too long");

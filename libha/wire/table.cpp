@@ -68,7 +68,11 @@ void write(Writer& out, const GuestEntry& g, Level level) {
   write_words(out, g.needs);
   out.text32(g.xml);
   if (level >= kThirdLevel) out.i64((g.defined_at - Instant{}).count());
-  if (level >= kFourthLevel) out.flag(g.broke_apart);
+  if (level >= kFourthLevel) {
+    out.flag(g.broke_apart);
+    out.u16(g.away.from.value);
+    out.flag(g.away.had_no_place);
+  }
 }
 
 GuestEntry read_guest(Reader& in, Level level) {
@@ -111,7 +115,10 @@ GuestEntry read_guest(Reader& in, Level level) {
   g.needs = read_words(in, kMaxNeeds, kMaxOfferBytes);
   g.xml = in.text32(kMaxGuestXmlBytes);
   if (level >= kThirdLevel) g.defined_at = Instant{} + Duration{in.i64()};
-  if (level >= kFourthLevel) g.broke_apart = in.flag();
+  if (level >= kFourthLevel) {
+    g.broke_apart = in.flag();
+    g.away = {HostId{in.u16()}, in.flag()};
+  }
   if (g.guest.is_zero()) in.fail();
   return g;
 }

@@ -10,6 +10,7 @@ from .lab import ROOT, printed_by, tell
 DOC = ROOT / "docs/performance.md"
 PLOT = ROOT / "docs/scale.svg"
 # Domains, and how many sites of so many: small ones have few hosts to lose in each.
+DEFAULT_LEASE_S = 42  # D and L_late
 SITES = ((1, 40), (5, 8), (25, 2), (100, 1), (250, 1))
 
 
@@ -79,8 +80,10 @@ def scale(options: argparse.Namespace) -> dict:
     if options.write:
         write(sites)
     decided = [median(site, "one_host_after_another", "decision") for site in sites]
+    takeover = median(sites[0], "domain_switched_off_with_defaults", "all_guests")
     return {"bench": "scale", "profile": "fast",
             "measures": "simulated seconds from a loss of power to the verdict on the host, and "
                         "until the last of its guests runs elsewhere",
             "sites": sites,
+            "takeover_over_lease": round(takeover / DEFAULT_LEASE_S, 3),
             "decision_spread": round(max(decided) / min(decided), 3)}

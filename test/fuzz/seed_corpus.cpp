@@ -116,6 +116,9 @@ void seed_ring_messages() {
     seed("ring_message", name, bytes);
   };
   message("relay-request", RelayRequest{HostId{1}, 2, 3, {{HostId{2}, 4, Sequence{5}}}, "{}"});
+  message("ward-request", WardRequest{HostId{2}, HostId{9}, {3, {}}, Instant{Duration{5}}, true});
+  message("guardian-reply", GuardianReply{HostId{9}, HostId{2}, {3, {}}, Instant{Duration{5}}, 7,
+                                          {HostId{8}}, true});
   message("relay-reply", RelayReply{HostId{2}, HostId{1}, 2, 3, "{}"});
   message("demand", core::HostDemand{HostId{1}, 2, 3, {{GuestId{}, {4, 5, 6, 7, 8, 9}}}});
   message("advice", core::BalanceAdvice{HostId{1},
@@ -308,7 +311,7 @@ void seed_host_files() {
     seed("host_files", name, std::string_view(text));
   };
   file("window",
-       "wardom window 4\n" + id + " 20000 5 6 1 0 0 0 9 0 0 end\nidle\nride 1 2 3 4 1 2 end\n");
+       "wardom window 4\n" + id + " 20000 5 6 1 0 0 0 9 0 0 end\nidle\nride 1 2 3 4 1 2 7 end\n");
   file("incarnation", "wardom incarnation 1\n" + id + "\n" + id + "\n1 2 " + id + "\n");
   file("released", "wardom released 1\n" + id + " 2 " + id + " end\n");
   file("daemon", "wardom daemon 1\n" + id + " 1 2 3 4\n");

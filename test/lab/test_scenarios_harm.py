@@ -51,10 +51,9 @@ class HarmCase(ScenarioCase):
 @slow
 class DeathInAStall(HarmCase):
     up_words: tuple[str, ...] = ("--hosts", "3", "--guests", "3", *DEFAULTS)
-    limit_ms: int | None = None
 
     def test_a_cord_is_pulled_as_the_storage_stalls_for_a_minute(self) -> None:
-        self.await_outage_limit("n2", self.limit_ms)
+        self.await_outage_limit("n2", None)
         self.stall_storage(60.0, "pull", "n1")
         self.await_started_once(self.guests_of("n1"), ["n2"], COLD_START_S)
         self.assert_no_harm("n1")
@@ -68,7 +67,6 @@ class DeathInAStallOfFive(DeathInAStall):
 @slow
 class DeathInAStallWithGuardians(DeathInAStall):
     up_words = ("--hosts", "6", "--domains", "2", "--guarded", "--guests", "4", *DEFAULTS)
-    limit_ms = 180_000
 
 
 @slow

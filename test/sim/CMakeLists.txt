@@ -63,6 +63,7 @@ sim_scenarios(clocks clocks.cpp 120)
 sim_scenarios(told told.cpp 120)
 sim_scenarios(down_time down_time_scenarios.cpp 120)
 sim_scenarios(guard guard.cpp 600)
+sim_scenarios(guardian guardian_scenarios.cpp 300)
 sim_scenarios(rollback rollback_scenarios.cpp 60)
 sim_scenarios(unheard unheard.cpp 60)
 sim_scenarios(no_lease no_lease_scenarios.cpp 60)
@@ -139,7 +140,17 @@ add_test(NAME sim.fenced_owner_is_removed COMMAND wardom-sim --seed 68000004 --r
 # A whole domain dies during a migration, and the source boots after the guardian's takeover.
 add_test(NAME sim.takeover_during_migration COMMAND wardom-sim --seed 68000004 --domains --operations
          --faults power-cut/1/1/0/2052686/16685558,pull/2/2/0/2687278/17223506)
-set_tests_properties(sim.vote_of_a_new_host sim.vote_kept_in_sync sim.upgrade_before_the_join
+# The guests of a dead domain wait for their image locks in the guardian's.
+add_test(NAME sim.takeover_waits_for_locks COMMAND wardom-sim --seed 10 --hours 0.17 --domains
+         --faults power-cut/3/3/3/5467432/19880402,pull/4/4/3/6099709/20223033,image-lock/2/2/3/8144044/37656261)
+# They are named from the first moment in which the guardian has them.
+add_test(NAME sim.takeover_names_guests COMMAND wardom-sim --seed 162 --hours 0.17 --domains
+         --faults power-cut/3/3/0/8279511/12813065,pull/4/3/0/9629774/9146290)
+# A stop for Pacemaker ends while the volume gives I/O errors.
+add_test(NAME sim.stop_in_io_errors COMMAND wardom-sim --seed 78400348 --hours 0.17
+         --faults hang/1/3/0/3526049/740000,power-cut/1/4/1/13018182/9602221,cut-all/1/4/1/14092649/182000,fence/4/3/1/15659974/299000,hang/3/5/2/6320747/5550000,reset/2/1/2/6541912/94000,fence/4/2/3/2638996/52000,io-errors/5/2/3/2842012/2581000)
+set_tests_properties(sim.stop_in_io_errors sim.takeover_names_guests sim.takeover_waits_for_locks
+                     sim.vote_of_a_new_host sim.vote_kept_in_sync sim.upgrade_before_the_join
                      sim.listed_host_bars_nobody sim.unprotect_during_stop
                      sim.refusing_hosts_are_asked_again sim.last_write_of_a_blocklisted_host
                      sim.owner_reboots_behind_intended_fence sim.owner_reboots_behind_lifting_fence

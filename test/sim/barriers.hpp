@@ -74,6 +74,12 @@ enum class Barrier : std::uint8_t {
   own_lift_read,          // a fencer reads that the lock's owner lifts its own fence
   release_awaited,        // a host starts nothing while its NFS locks may still be released
   silence_named,          // the guests of a silent host count as down
+  ward_timed_anew,        // a guardian's host restarts its timing of the ward before it replies
+  guardian_asked,         // ride-out without limit needs the guardian's grant
+  whole_guardian,         // of all its hosts
+  guardian_extends,       // and with that, it lasts
+  device_watched,         // a ward's device counts at once only if the ward has read it on
+  heard_ward_lived,       // and only if the ward was not heard after that
   count
 };
 

@@ -21,7 +21,8 @@ constexpr const char* kNames[] = {
     "libvirt-hang", "image-lock",
     "bmcs-swapped", "daemon-stalls", "clock-leap",
     "volume-rollback", "volume-cut", "store-stall",
-    "volume-hold", "keeper-stop", "volume-clone", "osd-cut", "daemon-restart", "keeper-restart"};
+    "volume-hold", "keeper-stop", "volume-clone", "osd-cut", "daemon-restart", "keeper-restart",
+    "cut-domain"};
 static_assert(std::size(kNames) == kFaultKinds);
 
 // Boundary lengths mixed with uniform ones: bugs sit on the timeouts.
@@ -36,6 +37,14 @@ Duration draw_length(Stream& draw, const Timing& t) {
 
 void set_cut(Domain& d, std::size_t a, std::size_t b, Link link, bool on) {
   d.cut[a][b][static_cast<std::size_t>(link)] = on;
+}
+
+// Between that host's domain and all others.
+void cut_domain(Domain& d, const Fault& fault, bool on) {
+  for (const auto& inside : d.mates(*d.hosts[fault.host]))
+    for (std::size_t other = 0; other < d.hosts.size(); ++other)
+      if (!d.same_domain(fault.host, other))
+        d.cut[inside->index][other] = d.cut[other][inside->index] = {on, on};
 }
 
 void cut_links(Domain& d, const Fault& fault, bool on) {
@@ -346,6 +355,26 @@ void draw_death_in_hold(const Options& options, std::size_t round, std::vector<F
       faults.push_back({round, later, FaultKind::pull, host, host, ms(1000)});
 }
 
+// One domain alone loses the volume, for longer than its guardian waits. The network between the
+// domains may fail beside that, or beside whatever else happens.
+void draw_ward_outage(const Options& options, std::size_t round, std::vector<Fault>& faults) {
+  Stream draw(options.seed, 1000 * round + 78);
+  if (options.domains < 2 || !options.ride_out) return;
+  const auto each = options.hosts / options.domains;
+  const auto first = draw.below(options.domains) * each;
+  const auto time = [&](Duration least, Duration most) {
+    return whole_us(draw.between(least, most));
+  };
+  if (draw.chance(400))
+    faults.push_back({round, time(ms(0), kFaultsLast), FaultKind::cut_domain, first, first,
+                      time(ms(500), ms(35000))});
+  if (!draw.chance(400)) return;
+  const auto kind = draw.chance(600) ? FaultKind::volume_cut : FaultKind::storage_stall;
+  const auto lasts = time(ms(8000), ms(38000));
+  for (std::size_t host = first; host < first + each; ++host)
+    faults.push_back({round, time(ms(0), ms(1000)), kind, host, host, lasts});
+}
+
 std::vector<Fault> drawn(const Options& options, std::size_t round) {
   Stream draw(options.seed, 100 + 1000 * round);
   const auto count = 1 + draw.below(7);
@@ -502,6 +531,7 @@ std::vector<Fault> drawn(const Options& options, std::size_t round) {
   draw_store_stall(options, round, faults);
   draw_stalls(options, round, faults);
   draw_death_in_hold(options, round, faults);
+  draw_ward_outage(options, round, faults);
   draw_ceph_faults(options, round, faults);
   draw_swapped_bmcs(options, round, faults);
   Stream planned(options.seed, 1000 + 1000 * round + 38);
@@ -592,6 +622,11 @@ void strike(Domain& d, const Fault& fault) {
   if (fault.kind >= FaultKind::cut_all && fault.kind <= FaultKind::cut_pair) {
     cut_links(d, fault, true);
     d.clock.in(fault.lasts, [&d, fault] { cut_links(d, fault, false); });
+    return;
+  }
+  if (fault.kind == FaultKind::cut_domain) {
+    cut_domain(d, fault, true);
+    d.clock.in(fault.lasts, [&d, fault] { cut_domain(d, fault, false); });
     return;
   }
   if (fault.kind == FaultKind::lossy) {

@@ -9,7 +9,7 @@
 
 namespace wardom::sim {
 
-inline constexpr int kFaultKinds = 60;
+inline constexpr int kFaultKinds = 61;
 // These are drawn by their number: no kind may come between them.
 inline constexpr int kDrawnKinds = 36;
 const char* to_text(FaultKind kind);

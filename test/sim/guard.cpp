@@ -23,13 +23,18 @@ struct Domains : Site {
     options.lease = true;
     return options;
   }
+  // With its BMCs, so that only leases prove it.
   void dies(std::size_t domain) {
     for (std::size_t at = domain * kEach; at < (domain + 1) * kEach; ++at)
-      d.power_off(*d.hosts[at], false, draw.between(Duration{0}, kLate));
+      d.power_off(*d.hosts[at], true, draw.between(Duration{0}, kLate));
   }
   void is_back(std::size_t domain, Duration within) {
     for (std::size_t at = domain * kEach; at < (domain + 1) * kEach; ++at)
-      d.power_on(*d.hosts[at], draw.between(ms(100), within));
+      boots(*d.hosts[at], draw.between(ms(100), within));
+  }
+  void boots(Host& host, Duration takes) {
+    host.bmc.powered = true;
+    d.power_on(host, takes);
   }
   void refuses_starts(std::size_t domain, int permille) {
     for (std::size_t at = domain * kEach; at < (domain + 1) * kEach; ++at)
@@ -123,15 +128,14 @@ TEST_CASE("a_guardian_names_each_host_that_it_waits_for_until_a_person_confirms_
   site.confirm_dead(2);  // it lives
   site.dies(0);
   site.run_for(ms(5000));
-  CHECK(site.guardian_tells(options.lease ? "its lease expires in" : "it has no lease"));
+  CHECK(site.guardian_tells(options.lease ? "the last lease expires in" : "publishes no lease"));
   site.confirm_dead(0);
   site.confirm_dead(1);
   auto other_boot = site.d.hosts[2]->incarnation;
   ++other_boot.number;
   site.command(kEach, core::Wish::confirm_dead, site.d.hosts[2]->id, other_boot);
   CHECK_FALSE(site.second_domain_has_all());
-  CHECK_FALSE(site.guardian_tells("host 2 is proved dead"));
-  CHECK(site.guardian_tells("host 3 is proved dead"));
+  CHECK(site.guardian_tells("until host 3 is proved dead"));
   site.confirm_dead(2);
   CHECK(site.second_domain_has_all());
   site.d.kill_daemon(*site.d.hosts[site.decider(kEach)]);
@@ -187,8 +191,8 @@ TEST_CASE("a_host_that_returns_cannot_unprotect_what_the_guardian_has_taken_over
   site.dies(0);
   REQUIRE(site.second_domain_has_all());
   auto& host = *site.d.hosts[first];
-  site.d.power_on(host, ms(100));
-  if (GENERATE(false, true)) site.d.power_on(*site.d.hosts[1 - first], ms(3000));
+  site.boots(host, ms(100));
+  if (GENERATE(false, true)) site.boots(*site.d.hosts[1 - first], ms(3000));
   for (int i = 0; i < 3000; ++i) {
     site.run_for(ms(20));
     for (auto& guest : site.d.guests) site.d.unprotect(host, guest);
@@ -243,9 +247,9 @@ TEST_CASE("guests_of_a_domain_that_is_back_at_any_moment_run_once") {
 TEST_CASE("two_domains_that_guard_each_other_come_back_together") {
   for_seeds(20, [](std::uint64_t seed) {
     Domains site(seed);
-    for (auto& host : site.d.hosts) site.d.power_off(*host, false, kLate);
+    for (auto& host : site.d.hosts) site.d.power_off(*host, true, kLate);
     site.run_for(site.draw.between(ms(100), ms(60000)));
-    for (auto& host : site.d.hosts) site.d.power_on(*host, site.draw.between(ms(100), ms(900)));
+    for (auto& host : site.d.hosts) site.boots(*host, site.draw.between(ms(100), ms(900)));
     CHECK(site.within(ms(60000), [&] { return site.all_run(0, 2 * kEach); }));
   });
 }
@@ -308,12 +312,12 @@ TEST_CASE("guests_of_a_domain_whose_guardian_dies_as_well_run_once") {
     site.dies(0);
     site.run_for(kDead + kLate + site.draw.between(ms(1000), ms(9000)));
     for (std::size_t at = kEach; at < 2 * kEach; ++at)
-      site.d.power_off(*site.d.hosts[at], false, kLate);
+      site.d.power_off(*site.d.hosts[at], true, kLate);
     site.refuses_starts(1, 0);
     site.run_for(site.draw.between(ms(100), ms(5000)));
-    site.d.power_on(*site.d.hosts[1], ms(500));  // alone
+    site.boots(*site.d.hosts[1], ms(500));  // alone
     site.run_for(site.draw.between(ms(12000), ms(60000)));
-    for (std::size_t at = kEach; at < 2 * kEach; ++at) site.d.power_on(*site.d.hosts[at], ms(500));
+    for (std::size_t at = kEach; at < 2 * kEach; ++at) site.boots(*site.d.hosts[at], ms(500));
     CHECK(site.within(ms(120000), [&] { return site.all_run(0, 2 * kEach); }));
     site.run_for(ms(30000));
     CHECK(site.all_run(0, 2 * kEach));
@@ -333,7 +337,7 @@ TEST_CASE("a_guest_without_a_place_goes_on_in_the_domain_that_guards_its_own") {
     const auto started = site.d.qemus_started;
     site.refuses_starts(0, 0);
     site.run_for(site.draw.between(ms(10), ms(5000)));
-    site.d.power_on(*site.d.hosts[0], ms(900));
+    site.boots(*site.d.hosts[0], ms(900));
     site.run_for(ms(60000));
     CHECK(site.d.qemus_started == started);
     CHECK(site.all_run(0, 2 * kEach));
@@ -374,7 +378,7 @@ TEST_CASE("guests_without_a_place_run_once_whatever_befalls_either_domain") {
     for (auto& host : site.d.hosts) host->storage_slow = Duration{0};
     site.run_for(draw.between(ms(0), ms(40000)));
     for (auto& host : site.d.hosts) {
-      if (!host->powered) site.d.power_on(*host, draw.between(ms(100), ms(900)));
+      if (!host->powered) site.boots(*host, draw.between(ms(100), ms(900)));
       site.d.start_daemon(*host);
     }
     CHECK(site.within(ms(150000), [&] { return site.all_run(0, 2 * kEach); }));
@@ -481,7 +485,7 @@ TEST_CASE("a_guest_that_was_given_to_a_domain_that_dies_without_leases_waits_for
   site.refuses_starts(0, 0);
   CHECK_FALSE(site.within(ms(30000), [&] { return runs(site, guest); }));
   CHECK(site.tells(site.decider(0), "had not yet started these guests"));
-  CHECK(site.tells(site.decider(0), "host 7 is proved dead"));
+  CHECK(site.tells(site.decider(0), "host 9 are proved dead"));
   for (const auto& host : site.d.mates(*site.d.hosts.back()))
     site.command(site.decider(0), core::Wish::confirm_dead, host->id, host->incarnation);
   CHECK(site.within(ms(30000), [&] { return runs(site, guest); }));

@@ -183,7 +183,9 @@ port::Rights Domain::rights(const Host& host) {
 }
 
 bool Domain::rides_out(const Host& host) const {
-  return options.ride_out && !options.fenced.contains(host.index);
+  // Earlier releases do not ride out without limit beside any guardian.
+  const bool limited = host.speaks.newest < kFourthLevel && guardian_of(host.domain) != DomainId{};
+  return options.ride_out && !options.fenced.contains(host.index) && !limited;
 }
 
 void Domain::ask_stamp(Host& host) {

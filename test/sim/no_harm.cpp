@@ -51,6 +51,10 @@ void NoHarm::on_fault(const Fault& fault) {
     if (host.level >= kFourthLevel && host.loop && host.volume_told)
       restarts_[host.id] = {running_since(host), d_.clock.now() + fault.lasts};
   }
+  if (fault.kind == FaultKind::cut_domain) {
+    domains_cut_until_ = std::max(domains_cut_until_, d_.clock.now() + fault.lasts);
+    return;
+  }
   if (spares_grants(fault.kind)) return;
   const Time until = d_.clock.now() + (fault.kind == FaultKind::lossy ? kRound : 2 * fault.lasts);
   for (const auto& host : d_.hosts)
@@ -90,6 +94,21 @@ bool NoHarm::takes_part(const Host& host, Time since) const {
          host.stalled_since + kExchange < since + d_.options.timing.feed_window / 2;
 }
 
+// Or there is none. It is not asked if it has storage and the guests have lost theirs.
+bool NoHarm::guardian_grants(const Host& host, GuestId guest, Time since) const {
+  const auto guardian = d_.guardian_of(host.domain);
+  if (guardian == DomainId{}) return true;
+  if (d_.options.upgrades || !directories_.contains(guardian) ||
+      domains_cut_until_ + d_.options.timing.feed_window > since)
+    return false;
+  const bool works = d_.guest_store.has_worked_since(host, since);
+  return std::ranges::all_of(d_.hosts, [&](const auto& other) {
+    return other->domain != guardian ||
+           (is_sound(*other, since) && !other->ladder->kept().killing &&
+            ((works && host.qemus.contains(guest)) || takes_part(*other, since)));
+  });
+}
+
 void NoHarm::check_lone_kill(const Host& host, GuestId guest, Time written) {
   const auto& options = d_.options;
   const auto window = options.timing.feed_window;
@@ -112,7 +131,8 @@ void NoHarm::check_lone_kill(const Host& host, GuestId guest, Time written) {
   };
   if (in_time && 2 * shared > mates.size()) return fail("most hosts shared the outage");
   const bool heard =
-      (options.ride_out && sound == mates.size()) || (in_time && 2 * sound > mates.size());
+      (options.ride_out && sound == mates.size() && guardian_grants(host, guest, written)) ||
+      (in_time && 2 * sound > mates.size());
   if (heard && host.qemus.contains(guest) && d_.guest_store.has_worked_since(host, written))
     fail("their disks work, and " + std::to_string(sound) + " sound hosts hear it");
 }
@@ -131,7 +151,8 @@ void NoHarm::on_kill(const Host& host, GuestId guest) {
            (other->id == host.id || !other->ladder->kept().killing) &&
            other->stalled_since + options.timing.feed_window / 2 > host.stalled_since + kExchange;
   }));
-  const bool unlimited = options.ride_out && sound == mates.size();
+  const bool unlimited =
+      options.ride_out && sound == mates.size() && guardian_grants(host, guest, written);
   const bool in_time = d_.clock.now() - written < options.majority;
   if (unlimited || (2 * sound > mates.size() && in_time))
     d_.fail(129, "NoHarm: host " + std::to_string(host.id.value) + " kills its guests, although " +

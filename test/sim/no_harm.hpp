@@ -35,8 +35,10 @@ class NoHarm {
   bool is_sound(const Host& host, Time since) const;
   void check_lone_kill(const Host& host, GuestId guest, Time written);
   bool takes_part(const Host& host, Time since) const;
+  bool guardian_grants(const Host& host, GuestId guest, Time since) const;
 
   Domain& d_;
+  Time domains_cut_until_{};
   std::map<HostId, Restart> restarts_;     // the last one
   std::map<HostId, Time> impaired_until_;  // by a fault that may keep it from asking or granting
   std::map<DomainId, std::pair<std::uint64_t, Time>> directories_;  // each with its last change

@@ -115,6 +115,12 @@ const char* to_text(Planted planted) {
     case Planted::release_unawaited: return "a start before a release of NFS locks is over";
     case Planted::stay_up_as_reset: return "a lease of a host that stays up counts as a reset";
     case Planted::down_guest_unnamed: return "the guests of a silent host are not named";
+    case Planted::ward_untimed: return "a guardian grants without timing its ward anew";
+    case Planted::guardian_unasked: return "a ward rides out without its guardian's grant";
+    case Planted::guardian_in_part: return "one host of the guardian grants for all";
+    case Planted::guardian_limits: return "a guardian's grant extends nothing";
+    case Planted::unwatched_device: return "a guardian believes a BMC that nobody watched";
+    case Planted::stale_watch: return "a BMC counts as watched while its ward rides out";
     case Planted::idle_ungated: return "an idle host claims without its lease";
   }
   return "?";
@@ -278,6 +284,12 @@ Removed removed_for(Planted planted) {
     case Planted::duel_unread: return {Barrier::own_lift_read, {}};
     case Planted::release_unawaited: return {Barrier::release_awaited, {}};
     case Planted::down_guest_unnamed: return {Barrier::silence_named, {}};
+    case Planted::ward_untimed: return {Barrier::ward_timed_anew, {}};
+    case Planted::guardian_unasked: return {Barrier::guardian_asked, {}};
+    case Planted::guardian_in_part: return {Barrier::whole_guardian, {}};
+    case Planted::guardian_limits: return {Barrier::guardian_extends, {}};
+    case Planted::unwatched_device: return {Barrier::device_watched, {Barrier::lies_told}};
+    case Planted::stale_watch: return {Barrier::heard_ward_lived, {}};
     default: return {};
   }
 }
@@ -312,6 +324,25 @@ Options with_majority(const Options& drawn, std::size_t hosts, Duration timeout,
 
 Fault from(Duration after, FaultKind kind, std::size_t host, Duration lasts) {
   return {0, ms(2000) + after, kind, host, 0, lasts};
+}
+
+// Two domains of three hosts. The first one loses the volume after so long, and keeps its disks.
+Options ward_without_volume(const Options& drawn, Duration timeout, Duration after,
+                            std::vector<Fault> faults) {
+  for (const std::size_t host : {0U, 1U, 2U})
+    faults.push_back(from(after, FaultKind::volume_cut, host, ms(34000) - after));
+  auto options = with_majority(drawn, 6, timeout, std::move(faults));
+  options.domains = 2;
+  options.anonymous_bmcs = true;
+  return options;
+}
+
+// All its BMCs read off from some time on, and then its guardian hears it no more.
+Options ward_with_lying_bmcs(const Options& drawn, Duration volume_lost, Duration lie) {
+  std::vector faults{from(ms(14000), FaultKind::cut_domain, 0, ms(20000))};
+  for (const std::size_t host : {0U, 1U, 2U})
+    faults.push_back(from(lie, FaultKind::bmc_lies_for, host, ms(34000) - lie));
+  return ward_without_volume(drawn, ms(30000), volume_lost, std::move(faults));
 }
 
 // Three hosts without leases, whose keepers tell of earlier boots and end orphaned moves.
@@ -385,6 +416,20 @@ Options planted_options(Planted planted, std::uint64_t seed) {
       options.lease = false;
       options.focus = {{FaultKind::pull, ms(0), ms(0), false}};
       break;
+    case Planted::ward_untimed:
+    case Planted::guardian_limits:
+      return ward_without_volume(options, ms(2000), ms(0), {});
+    case Planted::guardian_unasked:
+      return ward_without_volume(options, ms(2000), ms(0),
+                                 {from(ms(0), FaultKind::cut_domain, 0, ms(34000))});
+    case Planted::guardian_in_part: {
+      std::vector<Fault> cuts;
+      for (const std::size_t host : {0U, 1U, 2U})
+        cuts.push_back({0, ms(2000), FaultKind::cut_pair, host, 3 + seed % 3, ms(34000)});
+      return ward_without_volume(options, ms(2000), ms(0), std::move(cuts));
+    }
+    case Planted::unwatched_device: return ward_with_lying_bmcs(options, ms(12000), ms(0));
+    case Planted::stale_watch: return ward_with_lying_bmcs(options, ms(0), ms(7000));
     case Planted::lifted_on_lease:
       options.ceph = options.soft_dogs = options.lease = true;
       options.pacemaker = options.migrates = false;

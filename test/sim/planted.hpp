@@ -113,8 +113,14 @@ enum class Planted : std::uint8_t {
   boot_unpromised,         // a host times its partner's silence right after its boot
   stay_up_as_reset,        // a host that may stay up says that its lease ends in a reset
   down_guest_unnamed,      // no problem names the guests of a silent host
+  ward_untimed,            // a guardian grants without timing its ward anew
+  guardian_unasked,        // a guarded domain rides out without its guardian's grant
+  guardian_in_part,        // or with that of some of its hosts
+  guardian_limits,         // a guardian's grant extends nothing
+  unwatched_device,        // a guardian believes a BMC that its ward had not read on
+  stale_watch,             // or had read on only long before the ward was last heard
 };
-inline constexpr int kPlanted = static_cast<int>(Planted::down_guest_unnamed) + 1;
+inline constexpr int kPlanted = static_cast<int>(Planted::stale_watch) + 1;
 const char* to_text(Planted planted);
 
 }  // namespace wardom::sim

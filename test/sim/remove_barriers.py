@@ -54,6 +54,27 @@ BARRIERS = {
          "std::vector<HostId> DomainLock::acceptors() const {\n"
          "  if ({removed}) return members_;\n"),
     ],
+    "core/member/guardian_grants.cpp": [
+        ("guardian_asked",
+         "  return settings_.guard.guardian == DomainId{} ?",
+         "  return {removed} || settings_.guard.guardian == DomainId{} ?"),
+        ("whole_guardian",
+         "  return found == hosts_.end() ?",
+         "  return {removed} || found == hosts_.end() ?"),
+        ("guardian_extends",
+         "  if (!is_complete(*round))",
+         "  if ({removed} || !is_complete(*round))"),
+    ],
+    "core/site/other_domain.cpp": [
+        ("ward_timed_anew",
+         "  if (!request.for_grant) return;",
+         "  if ({removed} || !request.for_grant) return;"),
+    ],
+    "core/site/other_power.cpp": [
+        ("device_watched",
+         "  device->answered = now;",
+         "  device->answered = now;\n  if ({removed}) device->watched = now;"),
+    ],
     "core/member/down_guests.cpp": [
         ("silence_named",
          "bool gives_no_sign_of_guests(HostState state) {\n",
@@ -243,6 +264,12 @@ BARRIERS = {
          "  if ({removed} || !member.lost_by_peer)"),
     ],
     "core/detect/evidence.cpp": [
+        ("heard_ward_lived",
+         "    member.domain_heard = now;",
+         "    if (!{removed}) member.domain_heard = now;"),
+        ("heard_ward_lived",
+         "  at(host).domain_heard = now;",
+         "  if (!{removed}) at(host).domain_heard = now;"),
         ("stall_left_out",
          "  if (since) since = std::min(*since + stall, now);\n",
          "  if (since && !{removed}) since = std::min(*since + stall, now);\n"),

@@ -210,8 +210,10 @@ void draw_domains(Options& options) {
   // What these do is of one domain, and is simulated there.
   options.quorum = options.moves = options.fences = options.pacemaker = options.migrates =
       options.shutdowns = options.upgrades = options.ails = options.balances = false;
-  // Beside a guardian only a majority rides out.
-  options.ride_out = options.grants_always = false;
+  const bool recent = options.seed < 100'000 || options.seed > 500'000'000;
+  options.ride_out = recent && options.ride_out && options.lease;
+  options.upgrades = recent && draw.chance(200);
+  options.grants_always = false;
   // The schedules of seeds that are kept from before stay as they were.
   const bool newest = options.seed < 100'000 || options.seed > 200'000'000;
   options.tends = newest && options.tends;

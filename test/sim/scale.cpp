@@ -121,9 +121,9 @@ class Site {
   }
 
   // All hosts of one domain: the one that guards it goes on with their guests.
-  void lose_domain(Losses& losses) {
+  void lose_domain(bool pull, Losses& losses) {
     const auto first = draw_.below(d_.options.domains) * kHostsEach;
-    for (std::size_t i = 0; i < kHostsEach; ++i) lose(first + i, true);
+    for (std::size_t i = 0; i < kHostsEach; ++i) lose(first + i, pull);
     end_round(losses);
   }
 
@@ -201,6 +201,25 @@ class Site {
   std::map<std::size_t, Loss> losses_;  // by the host's index
 };
 
+// With the default settings and BMCs that read off. Two domains, since no others take part.
+Losses switch_domain_off(std::uint64_t seed) {
+  wardom::sim::Options options;
+  options.seed = seed;
+  options.domains = 2;
+  options.hosts = 2 * kHostsEach;
+  options.guests = options.hosts * kGuestsEach;
+  options.timing = wardom::timing_of(wardom::Profile::normal);
+  options.acks_lost = 0;
+  options.lease = options.ride_out = true;
+  options.majority = wardom::kDefaultMajorityTimeout;
+  options.isolation = wardom::IsolationResponse::leave;
+  Site site(options);
+  Losses losses;
+  if (site.bring_up() == 0) site.lose_domain(false, losses);
+  if (site.wrong()) std::fprintf(stderr, "%s\n", site.what().c_str());
+  return site.wrong() ? Losses{} : losses;
+}
+
 int run(const Arguments& arguments) {
   const auto domains = static_cast<std::size_t>(arguments.domains);
   const auto before = std::clock();
@@ -234,7 +253,7 @@ int run(const Arguments& arguments) {
     site.lose_hosts(kRolling, ms(250), false, rolling);
     site.lose_hosts(kRack, Duration{0}, true, rack);
     site.lose_hosts(domains * 4 / 5, Duration{0}, true, row);
-    if (domains > 1) site.lose_domain(whole);
+    if (domains > 1) site.lose_domain(true, whole);
     if (site.wrong()) {
       std::fprintf(stderr, "seed %llu: %s\n", static_cast<unsigned long long>(options.seed),
                    site.what().c_str());
@@ -252,6 +271,7 @@ int run(const Arguments& arguments) {
       {"rack", rack.told()},
       {"row", row.told()},
       {"whole_domain", whole.told()},
+      {"domain_switched_off_with_defaults", switch_domain_off(arguments.seed).told()},
       {"disturbed_by_storage_pause", paused},
       {"disturbed_by_splits", divided},
       {"cpu_s", static_cast<double>(std::clock() - before) / CLOCKS_PER_SEC}};

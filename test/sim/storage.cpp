@@ -251,7 +251,7 @@ void Domain::beat(Host& host) {
   auto slot = slot_of(host, SlotState::up);
   const auto stamp = mark_slot(*this, host, slot);
   const Duration submitted{static_cast<std::int64_t>(slot.raw_ns)};
-  host.ride->submitted({submitted}, slot.unasked, slot.majority);
+  host.ride->submitted_slot({submitted}, slot);
   write_cell(host, Region::slot, wire::encode_slot(slot, host.level), host.level,
              [this, &host, submitted, stamp, votes = slot.votes_under,
               held = slot.held](bool ok, Sequence sequence) {
@@ -289,7 +289,9 @@ Slot Domain::slot_of(const Host& host, SlotState state) const {
   slot.start_listed = std::any_of(host.listed.begin(), host.listed.end(), [&](const auto& one) {
     return one.second.start && *one.second.start < host.epoch;
   });
-  slot.rides_out = rides_out(host);
+  keeper::state_ride_out(slot, rides_out(host), host.guardian.value_or(guardian_of(host.domain)),
+                         host.level);
+  slot.watched = host.view.watched;
   slot.unasked = host.unasked;
   if (host.level >= kThirdLevel && !over) slot.majority = host.majority;
   slot.resets = !options.stays_up || (options.planted == Planted::stay_up_as_reset && bent());
@@ -703,6 +705,7 @@ void Hands::publish(const port::SelfView& view) {
   if (host.volume_told && host.grants_only) return;
   host.view = view;
   host.unasked = view.unasked;
+  host.guardian = view.guardian;
   if (host.speaks.has(view.level)) host.level = std::max(host.level, view.level);
   host.votes_under.on_published(view.votes_under, view.vote_lasts);
   if (view.majority.directory != 0) host.majority = view.majority;

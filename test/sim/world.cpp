@@ -183,6 +183,7 @@ void Domain::power_off(Host& host, bool pull, Duration late) {
   host.keeper_waits = false;
   host.majority = {};
   host.unasked.clear();
+  host.guardian.reset();
   host.journal.reset();
   host.request = {};
   host.grants.clear();
@@ -241,19 +242,24 @@ void Domain::resume(Host& host) {
 
 // ---- the daemon ---------------------------------------------------------------------------------
 
+DomainId Domain::guardian_of(DomainId ward) const {
+  if (options.domains == 1 || !options.guarded) return {};
+  return DomainId{static_cast<std::uint16_t>(ward.value == 1 ? options.domains : ward.value - 1u)};
+}
+
 core::GuardSettings Domain::guard_of(DomainId own) const {
   core::GuardSettings guard;
   guard.own = own;
-  const auto next = [&](DomainId domain) {
-    return DomainId{static_cast<std::uint16_t>(domain.value % options.domains + 1)};
-  };
+  guard.guardian = guardian_of(own);
   for (const auto& host : hosts) {
     const auto domain = domain_of(host->index);
     if (domain == own) continue;
     guard.others[domain].push_back(host->id);
-    if (!options.guarded) continue;
-    if (next(own) == domain) guard.wards = {domain};
-    if (next(domain) == own) guard.guardian = domain;
+    if (guardian_of(domain) == own) guard.wards = {domain};
+    if (guardian_of(domain) != own && guard.guardian != domain) continue;
+    guard.devices.bmc_names[host->id] = "simulated";
+    if (options.outlets)
+      guard.devices.outlets[host->id] = {{"pdu:" + std::to_string(host->id.value)}};
   }
   return guard;
 }
@@ -282,6 +288,7 @@ void Domain::start_daemon(Host& host) {
   }
   member.domain = domain_of(host.index);
   if (options.domains > 1) member.guard = guard_of(member.domain);
+  if (host.speaks.newest < kFourthLevel) member.guard.devices = {};
   member.timing = options.timing;
   member.config_digest = digest_of(host.file) << 32;
   member.placing.policy.reserve_mib = 64;
@@ -762,6 +769,7 @@ void Domain::reconfigure(Host& host, const HostsFile& file, Duration later) {
 // Datagrams go to the address that the sender's file has, from its own; the receiver takes what
 // comes to its own address, from an address that its file has.
 bool Domain::addressed(std::size_t from, std::size_t to, Link link) const {
+  if (!same_domain(from, to)) return true;
   const auto& sender = hosts[from]->running;
   const auto& receiver = hosts[to]->running;
   const auto l = static_cast<std::size_t>(link);

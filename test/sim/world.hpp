@@ -54,7 +54,8 @@ enum class FaultKind : std::uint8_t {
   volume_move, fence, guest_crash, shutdown,
   libvirt_hang, image_lock,
   bmcs_swapped, daemon_stalls, clock_leap, volume_rollback, volume_cut, store_stall,
-  volume_hold, keeper_stop, volume_clone, osd_cut, daemon_restart, keeper_restart
+  volume_hold, keeper_stop, volume_clone, osd_cut, daemon_restart, keeper_restart,
+  cut_domain
 };
 
 // Of libvirtd's work on a start.
@@ -336,6 +337,7 @@ struct Host {
   port::SelfView view;
   MajorityTerms majority;      // as published last
   std::vector<HostId> unasked;  // likewise
+  std::optional<DomainId> guardian;  // likewise
   bool keeper_waits{false};     // it runs and has the lease, but has not joined the volume again
   std::optional<core::BootJournal> journal;
   VoteStatement votes_under;   // as the slot states it; of this boot, over all its keepers
@@ -716,6 +718,7 @@ struct Domain {
   void ask_stamp(Host& host);
   void extend(Host& host, Grants grants);
   bool rides_out(const Host& host) const;
+  DomainId guardian_of(DomainId ward) const;  // 0: none
   void heartbeat(Host& host);
   void beat(Host& host);
   Slot slot_of(const Host& host, SlotState state) const;

@@ -32,7 +32,6 @@ class Split(unittest.TestCase):
         self.assertRegex(told.stdout, r"a switch of 4 +4 +2 +2 of 8 +of none")
         self.assertRegex(told.stdout, r"one ring, the same times +1 +16 +5\.28 s +none")
         self.assertRegex(told.stdout, r"one ring, corosync's times +1 +16 +26\.62 s +none")
-        self.assertIn("a guardian has a cost", told.stdout)
         self.assertFalse(any(line.endswith(" ") for line in told.stdout.splitlines()))
 
     def test_plan_is_json_where_asked(self) -> None:
@@ -68,7 +67,6 @@ class Split(unittest.TestCase):
         config = (folder / "out/wardom.toml").read_text()
         self.assertEqual((config.count("[[domain]]"), config.count("[[host]]")), (2, 8))
         self.assertEqual(config.count("guardian ="), 2)
-        self.assertIn("a guardian has a cost", told.stdout)
         ring = (folder / "out/d1/corosync.conf").read_text()
         self.assertEqual(ring.count("nodeid:"), 4)
         self.assertIn("cluster_name: prod-d1\n", ring)

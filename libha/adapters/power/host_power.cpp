@@ -46,13 +46,14 @@ Result<std::unique_ptr<HostPower>> HostPower::create(const Timing& timing,
   std::unique_ptr<HostPower> power(new HostPower);
   auto by_ipmi = configured_times(timing);
   auto by_redfish = redfish_times(timing);
+  const auto own = std::ranges::find(hosts, self, &HostConfig::id);
   for (const auto* host : hosts) {
     if (!host->bmc) continue;
     const auto added = host->bmc->protocol == BmcProtocol::redfish ? add_redfish(by_redfish, *host)
                                                                    : add_ipmi(by_ipmi, *host);
     if (added)
       power->protocols_[host->id] = host->bmc->protocol;
-    else if (host->id != self)
+    else if (host->id != self && (own == hosts.end() || (*own)->domain == host->domain))
       return added.error();
   }
   for (auto& bmc : by_ipmi.bmcs) bmc.wording = wording.ipmi;

@@ -22,7 +22,8 @@ struct BmcWording {
 class HostPower final : public port::PowerAdapter {
  public:
   // For those of `hosts` that have a BMC. That of `self` is asked only for its GUID, which tells
-  // whether another one's is a duplicate, and is left out if its password cannot be read.
+  // whether another one's is a duplicate, and is left out if its password cannot be read. So are
+  // those of other domains than its own.
   // Error: another password cannot be read, or an option is wrong; names the host.
   static Result<std::unique_ptr<HostPower>> create(const Timing& timing,
                                                    const std::vector<const HostConfig*>& hosts,

@@ -95,7 +95,9 @@ void Decider::tick(const LockView& lock, bool volume_ok, bool hypervisor_ok, Tur
   if (deciding()) {
     commands_.count_down_disarm(turn);  // may arm the domain for the steps below
     record_groups(lock, turn);
-    if (upgrade_.can_rise()) upgrade_.raise(knows_all(lock.version), turn);
+    if (upgrade_.can_rise())
+      upgrade_.raise(knows_all(lock.version), turn,
+                     guard_.level_of_neighbours(upgrade_.newest(), turn));
     open_recoveries(investigator_.pronounce_ended_boots(armed(), turn));
     storage_.tick(armed(), turn);
     // Before the steps that keep the cell busy during a recovery.

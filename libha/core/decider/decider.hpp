@@ -85,6 +85,8 @@ class Decider {
   }
 
   const StorageFencer& storage() const { return storage_; }
+  Guard& guard() { return guard_; }
+  bool armed() const;
   BalanceRounds& balance() { return balance_; }
   const Capacity& capacity() const { return capacity_; }
   std::vector<Foreseen> foresee(const std::vector<HostId>& lost, Instant now) const {
@@ -106,7 +108,6 @@ class Decider {
   void start_deciding(LockVersion version, Turn& turn);
   Decision inherited_decision(LockVersion version, const Lead& last) const;
   void stop_deciding(Turn& turn);
-  bool armed() const;
   void open_recoveries(const std::vector<Investigator::Death>& deaths);
   void record_groups(const LockView& lock, Turn& turn);
   void watch_other_domains(Turn& turn);

@@ -16,7 +16,7 @@ Level FormatUpgrade::initial_level() const {
 // The level rises once the slots show that every host whose cells count supports it. That includes
 // silent hosts, which may come back. A host that was never there counts as supporting only the
 // first level, unless most hosts have started: it would keep them from riding out an outage.
-void FormatUpgrade::raise(bool knows_all, Turn& turn) {
+void FormatUpgrade::raise(bool knows_all, Turn& turn, std::optional<Level> most) {
   if (!can_rise()) return;
   Level highest = supported_.newest, oldest = supported_.oldest;
   const auto& hosts = board_.proposers();
@@ -35,6 +35,7 @@ void FormatUpgrade::raise(bool knows_all, Turn& turn) {
     oldest = std::max(oldest, levels.oldest);
   }
   if (oldest > highest) return;
+  highest = std::max(oldest, std::min(highest, most.value_or(highest)));
   const Level level = std::max(cell_.wanted().level, board_.level());
   if (highest > level && knows_all) {
     cell_.change().level = highest;

@@ -24,8 +24,9 @@ class FormatUpgrade {
   // The level in which this host begins to decide.
   Level initial_level() const;
   bool can_rise() const { return cell_.wanted().level < supported_.newest; }
-  // While this host decides. knows_all: see Decider::knows_all().
-  void raise(bool knows_all, Turn& turn);
+  // While this host decides. knows_all: see Decider::knows_all(). most: what other domains allow.
+  void raise(bool knows_all, Turn& turn, std::optional<Level> most = {});
+  Level newest() const { return supported_.newest; }
   // While it does not. lock: the domain lock's current version.
   void rewrite_old_decision(DomainId domain, LockVersion lock, Turn& turn);
 

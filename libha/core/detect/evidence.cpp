@@ -89,7 +89,7 @@ void weigh_answer(PowerEvidence& evidence, std::optional<Instant> life, Instant 
 
 std::optional<Instant> MemberEvidence::last_life() const {
   const auto grown = disk.grew ? disk.timer_zero : std::optional<Instant>{};
-  return std::max(beats.last_any(), grown);
+  return std::max({beats.last_any(), grown, domain_heard});
 }
 
 void SlotEvidence::Silence::seen(Instant issued, Instant completed) {
@@ -303,6 +303,18 @@ bool Evidence::slot_stood(const MemberEvidence& member, Duration least, Instant 
 
 void Evidence::grant(HostId host) {
   if (has(host)) time_anew(at(host));
+}
+
+void Evidence::grant_domain(Instant now) {
+  for (auto& member : table_) {
+    time_anew(member);
+    member.domain_heard = now;
+  }
+}
+
+void Evidence::on_heard_elsewhere(HostId host, Instant now) {
+  at(host).domain_heard = now;
+  note_life(at(host), now, {});
 }
 
 namespace {
@@ -619,6 +631,19 @@ void Evidence::on_bmc_released(HostId host) {
   power.last_answered.reset();
   power.error.clear();
   power.silent = false;
+}
+
+void Evidence::on_read_on_elsewhere(HostId host, std::size_t device, Instant then) {
+  auto& member = at(host);
+  auto& on = (device == 0 ? member.power : member.outlets.at(device - 1).readings).on_answered;
+  on = std::max(on, std::optional(then));
+}
+
+void Evidence::forget_device(HostId host, std::size_t device) {
+  if (device == 0) return on_bmc_released(host);
+  auto& set = at(host).outlets.at(device - 1);
+  set.state = OutletState::unknown;
+  forget_readings(set.readings);
 }
 
 void Evidence::on_bmc_guid(HostId host, const Bits128& guid) {

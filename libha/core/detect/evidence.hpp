@@ -189,6 +189,8 @@ struct MemberEvidence {
     Instant to;
   };
   std::optional<Gap> gap;
+  // Of another domain's host: when it was last heard, or its domain asked for a grant.
+  std::optional<Instant> domain_heard;
   Abstention abstention;
   std::optional<Instant> dead_since;  // a verdict says that its newest boot has stopped
   // This host may have given it a long grant that lasts until then (member/long_grants.hpp).
@@ -203,7 +205,7 @@ struct MemberEvidence {
   std::optional<Instant> last_life() const;
   // The same, but a heartbeat is dated by when it was written at the latest.
   std::optional<Instant> last_activity() const {
-    return std::max(beats.last_any(), disk.grew ? disk.not_after : std::nullopt);
+    return std::max({beats.last_any(), disk.grew ? disk.not_after : std::nullopt, domain_heard});
   }
   // The newest incarnation that beats or slot have shown.
   const Incarnation& incarnation() const {
@@ -307,6 +309,9 @@ class Evidence {
   void on_outlets_switched(HostId host, std::size_t set, Instant now);
   // This host stops polling that BMC. Only its last reading `on` still counts, for that time.
   void on_bmc_released(HostId host);
+  // Of another domain's host. device: as for MemberEvidence::readings_of.
+  void on_read_on_elsewhere(HostId host, std::size_t device, Instant then);
+  void forget_device(HostId host, std::size_t device);
   // What wardom.toml says that the BMC must report, and what it does report in a new session.
   void expect_bmc_guid(HostId host, const Bits128& guid) { identities_.set_configured(host, guid); }
   void on_bmc_guid(HostId host, const Bits128& guid);
@@ -389,6 +394,13 @@ class Evidence {
   // A grant is a heartbeat seen: whatever has been timed of this member's silence is forgotten, and
   // what is being read now counts as no part of it.
   void grant(HostId host);
+  // The same for all hosts of a ward.
+  void grant_domain(Instant now);
+  // A host of another domain has sent a request.
+  void on_heard_elsewhere(HostId host, Instant now);
+  // Of another domain: that of the observer.
+  void set_observing_domain(DomainId domain) { observing_domain_ = domain; }
+  DomainId observing_domain() const { return observing_domain_; }
   void set_promised(HostId host, Instant until) { at(host).promised_until = until; }
   // Since when without a break this host has known itself to be among those whom a member asks
   // before it outlives its window (core/detect/outage.hpp); none: it is not.
@@ -468,6 +480,7 @@ class Evidence {
   std::map<HostId, FormerSlot> former_slots_;
   bool quorate_{false};
   HostId counted_;
+  DomainId observing_domain_;
   bool ring_up_{false};
   bool observer_fit_{false};
   Duration late_after_off_{0};

@@ -134,15 +134,20 @@ std::uint64_t Outage::granted_or_off(HostId host, const Asking& asking) const {
   return newest;
 }
 
+std::uint64_t Outage::granted_by_guardian(const Asking& asking) const {
+  const auto own = request(asking);
+  return std::min(own, asking.by_guardian.value_or(own));
+}
+
 std::optional<Instant> Outage::complete(const Asking& asking) {
   if (asking.under.version == LockVersion{}) return std::nullopt;
-  std::uint64_t all = request(asking);
+  std::uint64_t all = granted_by_guardian(asking);
   for (HostId host : asking.asked) all = std::min(all, granted_by(host, asking).sure);
   return if_newer(all, extended_);
 }
 
 std::optional<Instant> Outage::by_terms(const Asking& asking) {
-  std::uint64_t all = request(asking);
+  std::uint64_t all = granted_by_guardian(asking);
   for (HostId host : asking.asked) all = std::min(all, granted_or_off(host, asking));
   extended_by_terms_ = granted_by_all();
   return if_newer(all, extended_by_terms_);

@@ -12,6 +12,7 @@
 // A host whose heartbeats are not acknowledged asks every member of the highest directory that is
 // not proved dead, heard or not. A member that grants times the asker anew first. Once all have,
 // for a request, the keeper may feed until T_F after that request.
+// A guarded domain needs its guardian's grant too (member/guardian_grants.hpp).
 // So it may after the grants of a majority, for a bounded time (majority.hpp).
 // A host with a working volume grants only to beats of format level 4 or later, whose senders stop
 // asking where that helps their guests (member/self_fence_policy.hpp).
@@ -80,6 +81,8 @@ class Outage {
     std::vector<HostId> unasked;   // of the directory, proved dead
     // Of those asked: they time no silence before that, as when their power was off then.
     std::map<HostId, Instant> off{};
+    // The newest request that the guardian has granted; nullopt: the domain has none.
+    std::optional<std::uint64_t> by_guardian{};
   };
   // The own request for the next beat; 0: none.
   std::uint64_t request(const Asking& asking) const;
@@ -118,6 +121,7 @@ class Outage {
     std::uint64_t sure{0};  // of the directory
   };
   Granted granted_by(HostId host, const Asking& asking) const;
+  std::uint64_t granted_by_guardian(const Asking& asking) const;
   std::uint64_t granted_or_off(HostId host, const Asking& asking) const;
 
   Settings settings_;

@@ -19,9 +19,19 @@ struct Wait {
   const char* missing{nullptr};  // then why
 };
 
+// As why_not_asked(), of a host of another domain.
+const char* why_guardian_not_asked(const Evidence& evidence, const Slot& slot) {
+  if (slot.guardian == DomainId{} || slot.guardian != evidence.observing_domain())
+    return "it may ride out an outage of the volume without a grant from this domain";
+  if (!evidence.asked_since())
+    return "another host of this domain does not count this host yet, and may grant in its place";
+  return nullptr;
+}
+
 // Why a host that may outlive its window would do so without asking this one; null: it would not.
 const char* why_not_asked(const Evidence& evidence, const MemberEvidence& member,
                           const Slot& slot) {
+  if (evidence.self() == kNoHost) return why_guardian_not_asked(evidence, slot);
   if (!evidence.asked_since())
     return "this host has not been one of the domain lock's proposers for long enough, so that "
            "host may live through an outage of the volume without asking it";
@@ -95,6 +105,8 @@ Wait newest_lease(const Evidence& evidence, const MemberEvidence& member, Instan
   const bool idle = says(*disk.slot, NoLease::idle);
   if (idle && disk.twin_damaged)
     return {false, {}, "one extent of its slot cannot be read, and may say that it is not idle"};
+  if (evidence.self() == kNoHost && disk.twin_damaged && disk.slot->guardian != DomainId{})
+    return {false, {}, "one extent of its slot cannot be read, and may name another guardian"};
   // A host that speaks has not been reset, whatever its slot says: its watchdog has failed. Nothing
   // rests on the reset of an idle one.
   if (!idle && member.heard(now, evidence.timing()) &&
@@ -222,6 +234,10 @@ std::optional<Duration> published_lease(const Slot& slot, const Timing& timing) 
   return lease_silence(t_f, w);
 }
 
+bool asks_this_host(const Evidence& evidence, const MemberEvidence& member) {
+  return member.disk.slot && why_not_asked(evidence, member, *member.disk.slot) == nullptr;
+}
+
 std::string life_sign_on_links(const Evidence& evidence, HostId host, Instant now) {
   const auto& timing = evidence.timing();
   const auto& member = evidence.of(host);
@@ -299,7 +315,8 @@ ProofAbout proof_about(const Evidence& evidence, HostId host, const Incarnation&
   const bool on_volume = disk.slot && incarnation.number <= disk.incarnation.number;
   if (on_volume) {
     lease = newest_lease(evidence, *member, now);
-    if (lease.until && may_use_other_copy(evidence, host, now))
+    // Another domain's hosts have power when only they have lost the volume. Guard asks of its own.
+    if (lease.until && evidence.self() != kNoHost && may_use_other_copy(evidence, host, now))
       lease = {false, {}, "it has power, and has not written this state volume since wardomd "
                           "started here; one of the two hosts may use a copy of the volume"};
     if (!lease.over && incarnation.number < disk.incarnation.number)

@@ -40,6 +40,9 @@ struct ProofAbout {
 ProofAbout proof_about(const Evidence& evidence, HostId host, const Incarnation& incarnation,
                        Instant now);
 
+// By its slot, that member counts this host among those who have to grant (outage.hpp).
+bool asks_this_host(const Evidence& evidence, const MemberEvidence& member);
+
 // A sign that the newest incarnation of `host` lives, as a sentence; empty: there is none. Not
 // being able to look is a reason too: an operator's word is not taken against either.
 std::string life_sign(const Evidence& evidence, HostId host, Instant now);

@@ -13,16 +13,27 @@
 #include <span>
 #include <vector>
 
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/ids.hpp"
 #include "libha/core/base/time.hpp"
 #include "libha/core/model/records.hpp"
 
 namespace wardom::keeper {
 
+// What a heartbeat says of ride-out without limit. Below format level 4 it cannot name a guardian,
+// which would then never take the host for dead.
+inline void state_ride_out(Slot& slot, bool wanted, DomainId guardian, Level level) {
+  slot.rides_out = wanted && (guardian == DomainId{} || level >= kFourthLevel);
+  slot.guardian = slot.rides_out ? guardian : DomainId{};
+}
+
 class Ride {
  public:
-  // takes_part: every heartbeat of this keeper says that its host may do this without limit.
+  // takes_part: wardom.toml lets its host do this without limit.
   Ride(bool takes_part, Duration t_f) : takes_part_(takes_part), every_(t_f / 16) {}
+
+  // Whose grant ride-out without limit needs: 0 for nobody's. nullopt: there is no such ride-out.
+  using Guardian = std::optional<DomainId>;
 
   // What all heartbeats say that may be read, for the next keeper of this boot.
   struct Kept {
@@ -30,12 +41,15 @@ class Ride {
     std::vector<HostId> unasked;
     MajorityTerms majority;
     Instant granted_by_all;
+    DomainId guardian{};
     friend bool operator==(const Kept&, const Kept&) = default;
   };
   // nullopt: none was acknowledged.
   std::optional<Kept> kept() const {
     if (!shown_) return std::nullopt;
-    Kept all{takes_part_ && shown_->rides_out, shown_->unasked, shown_->majority, granted_by_all_};
+    const auto guardian = common_guardian();
+    Kept all{guardian.has_value(), shown_->unasked, shown_->majority, granted_by_all_,
+             guardian.value_or(DomainId{})};
     for (const auto& words : newer_) {
       all.unasked = common(all.unasked, words.unasked);
       all.majority.timeout_ms = std::min(all.majority.timeout_ms, words.majority.timeout_ms);
@@ -44,20 +58,28 @@ class Ride {
     return all;
   }
   void resume(const Kept& kept) {
-    shown_ = Words{{}, kept.unasked, kept.majority, kept.rides_out};
+    shown_ = Words{{}, kept.unasked, kept.majority,
+                   kept.rides_out ? Guardian(kept.guardian) : std::nullopt};
     granted_by_all_ = kept.granted_by_all;
   }
 
   // A heartbeat that names these is submitted at `at`. From now on it may land, whatever is heard
   // of it.
-  void submitted(Instant at, std::vector<HostId> unasked, MajorityTerms majority = {}) {
+  void submitted_slot(Instant at, const Slot& slot) {
+    submitted(at, slot.unasked, slot.majority,
+              slot.rides_out ? Guardian(slot.guardian) : std::nullopt);
+  }
+  void submitted(Instant at, std::vector<HostId> unasked, MajorityTerms majority = {},
+                 Guardian guardian = DomainId{}) {
+    if (!takes_part_) guardian.reset();
     majority.machines = 0;  // for observers alone
     if (!newer_.empty() && newer_.size() >= kMost) {
       newer_.back().unasked = common(newer_.back().unasked, unasked);
       if (newer_.back().majority != majority) newer_.back().majority = {};
+      if (newer_.back().guardian != guardian) newer_.back().guardian.reset();
       newer_.back().at = at;
     } else {
-      newer_.push_back({at, std::move(unasked), majority, takes_part_});
+      newer_.push_back({at, std::move(unasked), majority, guardian});
     }
   }
   // The one submitted at `at` stands in the slot, or a newer one.
@@ -81,7 +103,7 @@ class Ride {
   }
   // All that may judge this host have granted since `stamp`, apart from these.
   bool allows(Instant stamp, std::span<const HostId> unasked) const {
-    if (!takes_part_ || !shown_ || !shown_->rides_out || !noted(stamp)) return false;
+    if (!common_guardian() || !noted(stamp)) return false;
     return std::all_of(unasked.begin(), unasked.end(), [&](HostId host) {
       return has(shown_->unasked, host) &&
              std::all_of(newer_.begin(), newer_.end(),
@@ -93,6 +115,8 @@ class Ride {
   std::optional<Instant> accept(const Grants& grants, Instant written) {
     if (grants.majority_of == 0) {
       if (!allows(grants.stamp, grants.unasked)) return std::nullopt;
+      if (const auto needed = common_guardian(); needed != DomainId{} && needed != grants.guardian)
+        return std::nullopt;
       if (grants.off_in != 0 && !all_name(grants.off_in)) return std::nullopt;
       granted_by_all_ = std::max(granted_by_all_, grants.stamp);
       return grants.stamp;
@@ -110,8 +134,14 @@ class Ride {
     Instant at;
     std::vector<HostId> unasked;
     MajorityTerms majority;
-    bool rides_out;
+    Guardian guardian;
   };
+  // Of all heartbeats that may be read.
+  Guardian common_guardian() const {
+    const auto agrees = [&](const Words& words) { return words.guardian == shown_->guardian; };
+    return takes_part_ && shown_ && std::ranges::all_of(newer_, agrees) ? shown_->guardian
+                                                                        : std::nullopt;
+  }
   static std::chrono::milliseconds allowed_by(const Words& words, const Grants& grants) {
     const bool named = words.majority.directory == grants.majority_of;
     return std::chrono::milliseconds{named ? words.majority.timeout_ms : 0};

@@ -6,12 +6,14 @@
 #include <string>
 #include <utility>
 
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/core/detect/majority.hpp"
 #include "libha/core/member/identity_reply.hpp"
 #include "libha/core/member/peers.hpp"
 #include "libha/core/model/host_note.hpp"
+#include "libha/core/site/ward_replies.hpp"
 
 namespace wardom::core {
 
@@ -28,7 +30,8 @@ GrantExchange::GrantExchange(const MemberSettings& settings, Evidence& evidence,
       outage_({settings.self, settings.ride_out || settings.majority_timeout != Duration{},
                settings.grants_always},
               settings.timing),
-      long_grants_(settings, evidence) {}
+      long_grants_(settings, evidence),
+      guardian_(settings, evidence) {}
 
 void GrantExchange::recall(const BootJournal& journal, Instant now) {
   recalled_directory_ = journal.directory;
@@ -69,6 +72,7 @@ void GrantExchange::on_ready(const VolumeReady& ready) {
 void GrantExchange::on_beat(const Beat& beat, Instant now) {
   outage_.on_rights(lease_.rights(), lease_.ready(), now);
   long_grants_.on_beat(beat, now);
+  guardian_.on_beat(beat, now);
   if (beat.word.granted != 0) {
     outage_.on_beat(beat, whom_to_ask(now));
     if (beat.word.granted_to == lease_.incarnation() && beat.level >= kFourthLevel)
@@ -90,6 +94,28 @@ void GrantExchange::on_identity_reply(const Beat& beat) {
           : beat.incarnation == member->newest_boot();
   if (!is_that_host) return;
   answered_[beat.from] = std::max(answered_[beat.from], *stamp);
+}
+
+// As with a grant to a member, a host that may be proved dead speaks for nobody else. Nor does one
+// that knows the directory only from wardom.toml.
+GuardianReply GrantExchange::reply_to(const WardRequest& request, Instant now) {
+  GuardianReply reply{settings_.self, request.from, request.incarnation, request.at};
+  outage_.on_rights(lease_.rights(), lease_.ready(), now);
+  if (lease_.ready() && outage_.grants(now, kFourthLevel) && !last_directory().empty() &&
+      !has_own_verdict())
+    speak_for_domain(reply, evidence_, dead_proposers());
+  return reply;
+}
+
+void GrantExchange::ask_guardian(const Outage::Asking& asking, Turn& turn) {
+  if (settings_.guard.guardian == DomainId{}) return;
+  const auto now = turn.now.at;
+  const auto lease = lease_.rights().lease;
+  const bool takes_part = settings_.ride_out && lease_.ready() && lease_.level() >= kFourthLevel &&
+                          (lease == LeaseState::held || lease == LeaseState::none);
+  const auto request = policy_.asks(now) ? outage_.request(asking) : 0;
+  const bool misses_member = request != 0 && !outage_.missing(asking, now).empty();
+  guardian_.tick({takes_part, request, policy_.guest_disks(), misses_member}, turn);
 }
 
 // Below that level the other host may boot a release that knows of no long grants.
@@ -154,6 +180,8 @@ void GrantExchange::tick(Turn& turn) {
   outage_.on_rights(lease_.rights(), lease_.ready(), turn.now.at);
   outage_.forget_old_requests(turn.now.at);
   auto asking = whom_to_ask(turn.now.at);
+  asking.by_guardian = guardian_.granted();
+  const DomainId guardian = settings_.guard.guardian;
   // An operator's word may be a mistake, and has to end when it is withdrawn.
   for (const auto& [host, off] : asking.off)
     if (!by_operator_.stays_off(host)) take_long_grant(host, off);
@@ -161,12 +189,13 @@ void GrantExchange::tick(Turn& turn) {
     auto& off = asking.off[long_grants_.partner()];
     off = std::max(off, *until);
   }
+  ask_guardian(asking, turn);
   const auto& terms = evidence_.majority_terms();
   if (const auto stamp = outage_.complete(asking); stamp && settings_.ride_out)
-    turn.orders.extends.push_back({*stamp, asking.unasked});
+    turn.orders.extends.push_back({*stamp, asking.unasked, 0, 0, guardian});
   if (settings_.ride_out && terms.directory != 0)
     if (const auto stamp = outage_.by_terms(asking))
-      turn.orders.extends.push_back({*stamp, asking.unasked, 0, asking.under.digest});
+      turn.orders.extends.push_back({*stamp, asking.unasked, 0, asking.under.digest, guardian});
   if (const auto stamp = outage_.by_majority(asking); stamp && terms.timeout_ms != 0)
     turn.orders.extends.push_back({*stamp, {}, asking.under.digest});
   const auto since = outage_.riding_since();
@@ -190,6 +219,7 @@ void GrantExchange::add_request(Beat& beat, Instant now) const {
   // In whole seconds, since each new echo of it costs a full tick.
   beat.outage.clock = Instant{std::chrono::floor<std::chrono::seconds>(now.since_boot)};
   beat.outage.by_operator = by_operator_.record(now);
+  beat.outage.guardian = guardian_.record(now);
   const auto asking = whom_to_ask(now);
   beat.request = policy_.asks(now) ? outage_.request(asking) : 0;
   beat.request_under = beat.request == 0 ? DirectoryWord{} : asking.under;
@@ -215,6 +245,7 @@ std::vector<BeatWord> GrantExchange::replies(const Beat& beat, Instant now) {
       reply.echo = heard->outage.clock;
     if (!has_known_verdict(evidence_, board_, host)) {
       if (may_grant) outage_.say(reply, host, under, now);
+      guardian_.pass_on(reply);
       if (const auto asked = to_answer_.find(host); asked != to_answer_.end())
         reply.fence_reply = identity_reply(asked->second, settings_.identity);
     }
@@ -294,7 +325,19 @@ std::optional<OutageLimit> GrantExchange::limit(Instant now) const {
   }
   auto limit = outage_limit(settings_, evidence_, board_, unasked, now);
   if (limit.longest && long_grant_left(now)) limit.longest = settings_.boot_timeout;
+  add_guardian_limit(limit, now);
   return limit;
+}
+
+// A keeper of an earlier release rides out nothing without limit in a cluster with any guardian.
+void GrantExchange::add_guardian_limit(OutageLimit& limit, Instant now) const {
+  const auto& guard = settings_.guard;
+  if (!settings_.ride_out || guard.others.empty()) return;
+  const auto& slot = evidence_.of(settings_.self).disk.slot;
+  limit.awaits_upgrade =
+      lease_.level() < kFourthLevel && (guard.guardian != DomainId{} || (slot && !slot->rides_out));
+  limit.guardian = guardian_.fault(now);
+  if (limit.awaits_upgrade || limit.guardian) limit.longest = limit.without_all;
 }
 
 // For how long, and why, this host's guests live on.
@@ -306,8 +349,10 @@ void GrantExchange::add_countdown(std::vector<Problem>& list, Instant now) const
     const auto written = lease_.rights().act_until - window / 2;
     const auto by_all = std::max(written, outage_.granted_by_all().value_or(written));
     const auto by_any = lease_.rights().feed_until - window;
-    const RideOut ride{now - *since, now - by_all, now - by_any,
-                       outage_.missing(whom_to_ask(now), now), long_grant_left(now)};
+    RideOut ride{now - *since, now - by_all, now - by_any, outage_.missing(whom_to_ask(now), now),
+                 long_grant_left(now)};
+    ride.awaits_takeover = guardian_.awaits_takeover(now);
+    if (ride.awaits_takeover || guardian_.fault(now)) ride.long_grant_left.reset();
     if (alone)
       add_time_left(*alone, settings_, ride);
     else

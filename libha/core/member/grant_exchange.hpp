@@ -14,6 +14,7 @@
 #include "libha/core/detect/evidence.hpp"
 #include "libha/core/detect/outage.hpp"
 #include "libha/core/lock/domain_lock.hpp"
+#include "libha/core/member/guardian_grants.hpp"
 #include "libha/core/member/long_grants.hpp"
 #include "libha/core/member/member_settings.hpp"
 #include "libha/core/member/outage_limit.hpp"
@@ -43,6 +44,9 @@ class GrantExchange {
   void on_beat(const Beat& beat, Instant now);
   // Any beat, also one that the evidence has not taken for lack of an incarnation.
   void on_identity_reply(const Beat& beat);
+  void on_reply(const GuardianReply& reply, Instant now) { guardian_.on_reply(reply, now); }
+  // For a ward whose silence this host has just begun to time anew.
+  GuardianReply reply_to(const WardRequest& request, Instant now);
   // Tells the evidence the directory, who of it is dead, and since when the others have had to ask
   // this host for grants.
   void follow_directory(Instant now);
@@ -71,6 +75,8 @@ class GrantExchange {
   void set_directory();
   const std::vector<Proposer>& last_directory() const;
   bool has_own_verdict() const;
+  void ask_guardian(const Outage::Asking& asking, Turn& turn);
+  void add_guardian_limit(OutageLimit& limit, Instant now) const;
   void take_long_grant(HostId from, std::optional<Instant> at);
   std::optional<Duration> long_grant_left(Instant now) const;
   bool is_blocklisted(const Beat& beat) const;
@@ -89,6 +95,7 @@ class GrantExchange {
 
   Outage outage_;
   LongGrants long_grants_;
+  GuardianGrants guardian_;
   std::vector<Proposer> recalled_directory_;
   std::map<HostId, std::uint64_t> to_answer_;  // requests that came while there was no keeper
   std::map<HostId, Instant> answered_;         // own requests, by hosts without theirs

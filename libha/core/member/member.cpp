@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "libha/core/balance/planner.hpp"
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/host_names.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/base/second_level.hpp"
@@ -13,6 +14,7 @@
 #include "libha/core/decider/fencing.hpp"
 #include "libha/core/detect/apart.hpp"
 #include "libha/core/detect/majority.hpp"
+#include "libha/core/detect/watched_devices.hpp"
 #include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/target.hpp"
 #include "libha/core/health/health_view.hpp"
@@ -42,6 +44,7 @@ namespace wardom::core {
 
 Member::Member(MemberSettings settings)
     : settings_(std::move(settings)),
+      devices_digest_(devices_digest(settings_.members, settings_.bmc_names, settings_.outlets)),
       ids_{Random{settings_.seed}},
       evidence_(settings_.members, settings_.self, settings_.timing),
       board_(settings_.members),
@@ -212,6 +215,8 @@ void Member::poll(Turn& turn) {
   const Instant now = turn.now.at;
   const LockView& lock = election_->last_view();
   bmcs_->poll(lock, volume_->may_act(now), turn);
+  // Afterwards, since that poller takes all requests for readings as its own.
+  decider_->guard().poll_power(turn);
   vote(turn);  // it may ask for the ballots
   ring_->tick(lock.decider, shutdown_->begun(), turn);
   volume_->read_slots(decider_->urgent(now), turn);
@@ -304,6 +309,9 @@ Publish Member::make_slot_content(const Beat& beat, Instant now) const {
   slot.speaks = settings_.speaks;
   slot.seeks = decider_->seeks();
   slot.majority = published_terms(evidence_);
+  slot.guardian = settings_.guard.guardian;
+  if (slot.guardian != DomainId{} || !settings_.guard.wards.empty())
+    slot.watched = watched_devices(evidence_, devices_digest_, now);
   if (!lease_->ready()) slot.off_boots = credibly_off_boots(evidence_, now);
   return slot;
 }
@@ -354,7 +362,8 @@ bool Member::needs_full_tick(const Input& input, Instant now) const {
   if (const auto* taken = std::get_if<VoteTaken>(&input)) return quorum_.is_news(*taken);
   if (std::holds_alternative<CellsRead>(input)) return false;  // take() goes by what was read
   if (std::holds_alternative<HostDemand>(input)) return false;
-  if (const auto* power = std::get_if<PowerSeen>(&input)) return !bmcs_->is_routine(*power);
+  if (const auto* power = std::get_if<PowerSeen>(&input))
+    return !evidence_.has(power->host) || !bmcs_->is_routine(*power);
   if (const auto* rights = std::get_if<Rights>(&input))
     return !scheduler_->was_acting() || !lease_->only_prolongs(*rights, now);
   return true;
@@ -504,15 +513,35 @@ void Member::take(const OtherLevel& seen, Turn&) {
   if (seen.level > settings_.speaks.newest) board_.want_words();
 }
 
+// The ward's silence is timed anew before the reply can leave.
+void Member::take(const WardRequest& request, Turn& turn) {
+  const Instant now = turn.now.at;
+  auto& guard = decider_->guard();
+  if (settings_.speaks.newest < kFourthLevel || !guard.on_request(request, now)) return;
+  auto reply = grants_->reply_to(request, now);
+  reply.could_take_over = decider_->deciding() && decider_->armed() &&
+                          guard.can_time(request.from, now) && !lease_->heartbeats_late(now) &&
+                          target_->disks().guests.empty();
+  turn.orders.guardian_messages.emplace_back(std::move(reply));
+}
+void Member::take(const GuardianReply& reply, Turn& turn) { grants_->on_reply(reply, turn.now.at); }
+
 void Member::take(const Load& load, Turn&) { beats_->on_load(load); }
 
-void Member::take(const BmcIdentified& bmc, Turn& turn) { bmcs_->on_identified(bmc, turn.now.at); }
-void Member::take(const OutletAnswer& answer, Turn& turn) { bmcs_->on_outlets(answer, turn); }
+void Member::take(const BmcIdentified& bmc, Turn& turn) {
+  if (!evidence_.has(bmc.host)) return decider_->guard().on_bmc_guid(bmc.host, bmc.guid);
+  bmcs_->on_identified(bmc, turn.now.at);
+}
+void Member::take(const OutletAnswer& answer, Turn& turn) {
+  if (!decider_->guard().on_outlets(answer, turn.now.at)) bmcs_->on_outlets(answer, turn);
+}
 void Member::take(const StoreAccess& access, Turn&) { target_->on_access(access); }
 void Member::take(const StoreAnswer& answer, Turn& turn) { decider_->on_store(answer, turn); }
 void Member::take(const NfsClients& own, Turn&) { target_->on_nfs_clients(own); }
 void Member::take(const LocksReleased& answer, Turn& turn) { target_->on_locks(answer, turn); }
-void Member::take(const PowerSeen& answer, Turn& turn) { bmcs_->on_power(answer, turn); }
+void Member::take(const PowerSeen& answer, Turn& turn) {
+  if (!decider_->guard().on_power(answer, turn.now.at)) bmcs_->on_power(answer, turn);
+}
 void Member::take(const PowerOffTaken& taken, Turn& turn) { decider_->on_power_off(taken, turn); }
 
 void Member::take(const RingMembers& members, Turn& turn) {

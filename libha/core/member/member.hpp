@@ -236,6 +236,8 @@ class Member {
   void take(const CellWritten& written, Turn& turn);
   void take(const BeatSeen& seen, Turn& turn);
   void take(const OtherLevel& seen, Turn& turn);
+  void take(const WardRequest& request, Turn& turn);
+  void take(const GuardianReply& reply, Turn& turn);
   void take(const Load& load, Turn& turn);
   void take(const BmcIdentified& bmc, Turn& turn);
   void take(const OutletAnswer& answer, Turn& turn);
@@ -317,6 +319,7 @@ class Member {
   };
 
   MemberSettings settings_;
+  std::uint64_t devices_digest_;
   IdSource ids_;
   Evidence evidence_;
   Board board_;

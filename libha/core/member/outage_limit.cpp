@@ -29,7 +29,6 @@ bool is_present(const MemberEvidence& member, const Evidence& evidence, const Bo
          !peer_has_verdict(evidence, board, member.host) && !left;
 }
 
-// Without ride-out in its slot and in the own settings, it is in a domain with a guardian.
 bool refuses_grants(const MemberEvidence& member, const MemberSettings& settings) {
   const auto& slot = member.disk.slot;
   return settings.ride_out && slot && slot->state == SlotState::up && !slot->rides_out &&
@@ -43,7 +42,7 @@ bool serves_only_a_majority(const MemberEvidence& member) {
          beat->level < kFourthLevel;
 }
 
-Problem cause_of(const OutageLimit& limit, const Evidence& evidence, bool ride_out) {
+Problem cause_of(const OutageLimit& limit, const Evidence& evidence) {
   std::vector<HostId> removed;
   std::vector<HostId> restarted;
   std::vector<HostId> silent;
@@ -61,8 +60,7 @@ Problem cause_of(const OutageLimit& limit, const Evidence& evidence, bool ride_o
                   {{"longest", *limit.longest},
                    {"one_removed", Flag{removed.size() == 1}},
                    {"several_removed", Flag{removed.size() > 1}},
-                   {"most_dead", ride_out ? std::to_string(kMaxUnasked) : ""},
-                   {"guardian", Flag{!ride_out}}}};
+                   {"most_dead", kMaxUnasked}}};
   const auto add = [&](ProblemId part, std::string_view name, const std::vector<HostId>& hosts) {
     if (hosts.empty()) return;
     problem.parts.push_back(part);
@@ -73,6 +71,11 @@ Problem cause_of(const OutageLimit& limit, const Evidence& evidence, bool ride_o
   add("outage-is-limited/silent"_problem, "silent", silent);
   add("outage-is-limited/dead"_problem, "dead", dead);
   add("outage-is-limited/fencing"_problem, "fencing", limit.fencing);
+  if (limit.awaits_upgrade) problem.parts.push_back("outage-is-limited/guardian-level"_problem);
+  if (limit.guardian && limit.guardian->missing != kNoHost)
+    add("outage-is-limited/guardian-silent"_problem, "of_guardian", {limit.guardian->missing});
+  else if (limit.guardian)
+    problem.parts.push_back("outage-is-limited/guardian-hosts"_problem);
   return problem;
 }
 
@@ -113,15 +116,18 @@ OutageLimit outage_limit(const MemberSettings& settings, const Evidence& evidenc
   const bool majority =
       evidence.majority_terms().timeout_ms != 0 && 2 * granting > evidence.directory().size();
   const auto least = limit_without_grants(settings.timing);
-  if (!all) limit.longest = majority ? std::max(settings.majority_timeout, least) : least;
+  limit.without_all = majority ? std::max(settings.majority_timeout, least) : least;
+  if (!all) limit.longest = limit.without_all;
   return limit;
 }
 
 Problem ride_out_problem(const MemberSettings& settings, const RideOut& ride) {
-  Problem problem{
-      "volume-outage"_problem,
-      {},
-      {{"for_all", Flag{all_grant(settings, ride)}}, {"lasted", whole_seconds_of(ride.lasted)}}};
+  Problem problem{"volume-outage"_problem,
+                  {},
+                  {{"for_all", Flag{all_grant(settings, ride)}},
+                   {"lasted", whole_seconds_of(ride.lasted)},
+                   {"takeover", Flag{ride.awaits_takeover}},
+                   {"no_takeover", Flag{!ride.awaits_takeover}}}};
   add_time_left(problem, settings, ride);
   return problem;
 }
@@ -145,7 +151,7 @@ void add_outage_problems(std::vector<Problem>& list, const OutageLimit& limit,
                          const MemberSettings& settings, const Evidence& evidence) {
   const auto intended = std::max(settings.majority_timeout, limit_without_grants(settings.timing));
   if (!limit.longest || (!settings.ride_out && *limit.longest >= intended)) return;
-  auto problem = cause_of(limit, evidence, settings.ride_out);
+  auto problem = cause_of(limit, evidence);
   problem.note = *limit.longest >= intended && settings.majority_timeout != Duration{};
   if (evidence.majority_terms().timeout_ms == 0 && settings.majority_timeout != Duration{}) {
     problem.parts.push_back("outage-is-limited/old-level"_problem);

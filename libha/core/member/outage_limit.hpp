@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "libha/core/detect/evidence.hpp"
+#include "libha/core/member/guardian_grants.hpp"
 #include "libha/core/member/member_settings.hpp"
 #include "libha/core/model/board.hpp"
 #include "libha/core/model/problem.hpp"
@@ -16,6 +17,9 @@ struct OutageLimit {
   // Of the lock's directory, but for those that are proved dead and need not grant.
   std::vector<HostId> absent;
   std::vector<HostId> fencing;  // present, but their wardom.toml says `fence`
+  Duration without_all{};       // what the limit is if somebody does not grant
+  std::optional<GuardianFault> guardian{};
+  bool awaits_upgrade{false};  // guardians grant only from format level 4 on
 };
 
 // unasked: the dead hosts that this host would not ask.
@@ -29,6 +33,7 @@ struct RideOut {
   Duration since_any;             // since the moment from which its window counts
   std::vector<HostId> missing{};  // whose grants
   std::optional<Duration> long_grant_left{};
+  bool awaits_takeover{false};  // GuardianGrants
 };
 Problem ride_out_problem(const MemberSettings& settings, const RideOut& ride);
 // When the guests are killed for lack of grants, and what can stop that.

@@ -57,8 +57,7 @@ std::string OutageOverride::why_refused(const OutageCommand& command, Instant no
     return "no host lacks the state volume, so there is no countdown to stop; leave out " +
            std::string(hold ? "--no-wait" : "--stays-off");
   if (!settings_.ride_out && (!hold || settings_.majority_timeout == Duration{}))
-    return "with a guardian in wardom.toml, or with outage = \"fence\", nothing can stop the "
-           "countdown; bring the state volume back";
+    return "with outage = \"fence\" nothing can stop the countdown; bring the state volume back";
   if (hold) return {};
   if (!evidence_.has(command.host)) return host_text(command.host) + " is no member of this domain";
   const auto sign = sign_of_power(command.host, now);

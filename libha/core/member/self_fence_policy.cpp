@@ -47,6 +47,29 @@ void SelfFencePolicy::tick(bool held, Instant now) {
   if (reason == Reason::disks_work && now >= lease_.act_until() + settings_.timing.feed_window / 2)
     disks_outlasted_ = true;
   if (std::exchange(reason_, reason) != reason) reason_since_ = now;
+  guest_disks_ = weigh_for_guardian(held, now);
+}
+
+// A guardian takes over neither Pacemaker's guests nor those of a disarmed domain.
+GuestDisks SelfFencePolicy::weigh_for_guardian(bool held, Instant now) const {
+  if (settings_.guard.guardian == DomainId{} || held || !lease_.heartbeats_late(now) ||
+      board_.decision(board_.newest_decision().host).record.disarmed)
+    return GuestDisks::work;
+  auto disks = GuestDisks::no_guest;
+  if (!knows_its_guests()) {
+    for (const auto& one : lease_.joined().listed) {
+      if (works_here(one.guest, now)) return GuestDisks::work;
+      if (has_lost_disks(one.guest, now)) disks = GuestDisks::lost;
+    }
+    return disks;
+  }
+  for (const auto* entry : own_guests()) {
+    if (works_here(entry->guest, now)) return GuestDisks::work;
+    if (entry->manager == Manager::wardom && is_to_run(*entry, now) &&
+        has_lost_disks(entry->guest, now))
+      disks = GuestDisks::lost;
+  }
+  return disks;
 }
 
 // nullptr: it is not heard.

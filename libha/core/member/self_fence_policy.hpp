@@ -35,6 +35,8 @@ class SelfFencePolicy {
   void tick(bool held, Instant now);
 
   bool asks(Instant now) const;
+  // Whether a takeover of the whole domain would help this host's guests.
+  GuestDisks guest_disks() const { return guest_disks_; }
   // nullopt: this host has the volume, or no other host has it.
   std::optional<Problem> problem(Instant now) const;
   // Guests that are down or paused here until this host can record again.
@@ -55,6 +57,7 @@ class SelfFencePolicy {
   bool outage_is_common(Instant now) const;
   Reason weigh(bool held, Instant now) const;
   bool knows_its_guests() const;
+  GuestDisks weigh_for_guardian(bool held, Instant now) const;
   Reason weigh_blindly(Instant now) const;
   const HostTable& recalled(HostId host) const;
   std::vector<const GuestEntry*> own_guests() const;
@@ -76,6 +79,7 @@ class SelfFencePolicy {
   std::map<HostId, HostTable> recalled_;  // until the own table is read
   Reason reason_{Reason::not_alone};
   Instant reason_since_;
+  GuestDisks guest_disks_{GuestDisks::work};
   Instant late_at_;              // when this host's heartbeats were last seen to be late
   bool common_{false};           // most hosts have shared this outage
   bool disks_outlasted_{false};  // they have worked for T_F without the volume

@@ -614,6 +614,8 @@ void Board::add_taken(const Decision& leading, std::map<GuestId, GuestFacts>& al
         given_up.home = {};
         given_up.recovered_from = kNoHost;
         given_up.recovery = {};
+        if (entry.away.from == kNoHost) given_up.away = {taken.from, taken.bid != BidNumber{}};
+        if (has(given_up.away.from)) given_up.away = {};
         given_up.reason = taken.bid == BidNumber{} ? "its whole domain is dead"
                                                    : "its domain has no place for it";
         auto& facts = all[entry.guest];

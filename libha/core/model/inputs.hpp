@@ -440,7 +440,8 @@ using Input =
                  BmcIdentified, OutletAnswer, ImagesCreated, OutageCommand,
                  HypervisorSilent, PostCopyAdvanced, HostHealth, HostDemand, BalanceAdvice,
                  BalancePlanned, Leaving, UnrecordedDefinition, GuestProbed, StoreAccess,
-                 StoreAnswer, DisksWaiting, NfsClients, LocksReleased, OwnersRead, TablesRecalled>;
+                 StoreAnswer, DisksWaiting, NfsClients, LocksReleased, OwnersRead, TablesRecalled,
+                 WardRequest, GuardianReply>;
 
 // ---- orders -------------------------------------------------------------------------------------
 
@@ -513,6 +514,8 @@ struct Publish {
   MajorityTerms majority;                  // Slot
   std::vector<Bits128> off_boots;          // port/volume.hpp, SelfView
   Duration vote_lasts{};                   // port/volume.hpp, SelfView
+  DomainId guardian{};                     // Slot
+  WatchedDevices watched{};                // Slot
 };
 
 // From now on; see port/ring.hpp.
@@ -563,6 +566,7 @@ struct Orders {
   std::vector<WriteTable> tables;
   std::vector<Beat> beats;  // the newest content; the runtime sends it to all members on both links
   std::vector<BeatWord> words;  // to each addressee of those beats
+  std::vector<GuardianMessage> guardian_messages;  // by datagram, on both links
   std::vector<Publish> publish;
   std::vector<Grants> extends;
   std::vector<Vote> votes;
@@ -599,6 +603,7 @@ struct Orders {
     visit(tables);
     visit(beats);
     visit(words);
+    visit(guardian_messages);
     visit(publish);
     visit(extends);
     visit(votes);

@@ -13,6 +13,7 @@
 #include "libha/core/base/level.hpp"
 #include "libha/core/base/time.hpp"
 #include "libha/core/model/balance_records.hpp"
+#include "libha/core/model/guardian_records.hpp"
 #include "libha/core/model/guest_filter.hpp"
 #include "libha/core/model/health_records.hpp"
 #include "libha/core/model/nfs_locks.hpp"
@@ -111,6 +112,8 @@ struct BeatWord {
   // From format level 4 on: OutageRecord::clock as heard of the boot `knows`. It dates the beats
   // of a host whose slot cannot. Zero: none.
   Instant echo{};
+  // Likewise: the newest request of the life `granted_to` that the guardian has granted; 0: none.
+  std::uint64_t guardian_granted{0};
   friend bool operator==(const BeatWord&, const BeatWord&) = default;
 };
 
@@ -131,6 +134,7 @@ struct OutageRecord {
   std::uint64_t grantee_changes{0};  // in this run
   Instant clock;                     // its own, rounded down
   OverrideRecord by_operator;
+  GuardianRecord guardian{};
   friend bool operator==(const OutageRecord&, const OutageRecord&) = default;
 };
 
@@ -220,7 +224,17 @@ struct Grants {
   std::vector<HostId> unasked;   // members that were not asked; at most kMaxUnasked
   std::uint64_t majority_of{0};  // the digest of a directory; 0: all others have granted
   std::uint64_t off_in{0};       // the same, if off readings stand for some of all those grants
+  DomainId guardian{};           // whose hosts have granted too; 0: nobody's
   friend bool operator==(const Grants&, const Grants&) = default;
+};
+
+// Whose power devices a host has read `on` for as long as that member lived
+// (detect/watched_devices.hpp). From format level 4 on.
+struct WatchedDevices {
+  std::uint64_t digest{0};  // of the members and their devices in its wardom.toml
+  MemberSet bmcs{};
+  MemberSet outlets{};  // every set of that member
+  friend bool operator==(const WatchedDevices&, const WatchedDevices&) = default;
 };
 
 // The disk heartbeat. The keeper writes it; part of it comes from wardomd. The incarnation, the
@@ -265,6 +279,9 @@ struct Slot {
   GuestFilter changed{};
   // How often a rollback has undone a hold, as far as this machine knows. Likewise.
   std::uint32_t lost_holds{0};
+  // With `rides_out`: the domain whose grants it needs too, and which may so time it. Likewise.
+  DomainId guardian{};
+  WatchedDevices watched{};
   friend bool operator==(const Slot&, const Slot&) = default;
 };
 
@@ -663,6 +680,13 @@ struct LocalDisks {
   friend bool operator==(const LocalDisks&, const LocalDisks&) = default;
 };
 
+// A guest that a guardian has taken from another domain. Level 4.
+struct Away {
+  HostId from;               // that had it last in its own domain; kNoHost: it is there
+  bool had_no_place{false};  // else that domain was dead
+  friend bool operator==(const Away&, const Away&) = default;
+};
+
 // One protected guest in its host's table.
 struct GuestEntry : GuestWishes {
   GuestId guest;
@@ -704,6 +728,7 @@ struct GuestEntry : GuestWishes {
   std::string xml;                // full libvirt XML, inactive, secrets included
   Instant defined_at{};           // when `holder` saw that change, on its clock; level 3
   bool broke_apart{false};        // until the shutdown of the domain stopped it; level 4
+  Away away{};
   friend bool operator==(const GuestEntry&, const GuestEntry&) = default;
 };
 

@@ -8,6 +8,7 @@
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/detect/majority.hpp"
 #include "libha/core/detect/proofs.hpp"
+#include "libha/core/detect/write_delay.hpp"
 #include "libha/core/model/guest_life.hpp"
 
 namespace wardom::core {
@@ -23,6 +24,7 @@ std::string domain_text(DomainId domain) { return "domain " + std::to_string(dom
 void Guard::on_ready(const VolumeReady& ready) {
   me_ = ready;
   company_ = {};
+  requests_ = {};  // on another volume the incarnations are numbered anew
   rest();
 }
 
@@ -46,7 +48,70 @@ bool Guard::on_read(const CellsRead& read, Instant now) {
   return false;
 }
 
+bool Guard::on_request(const WardRequest& request, Instant now) {
+  const auto domain = domain_of(request.from);
+  if (!domain || !requests_.is_new(request)) return false;
+  if (const auto seen = others_.find(*domain); seen != others_.end())
+    seen->second.on_request(request, now);
+  return true;
+}
+
+bool Guard::can_time(HostId host, Instant now) const {
+  const auto domain = domain_of(host).value_or(DomainId{});
+  const auto* seen = known(domain);
+  const auto ward = wards_.find(domain);
+  return std::ranges::count(settings_.wards, domain) != 0 && seen != nullptr &&
+         ward != wards_.end() && !ward->second.obstacle && seen->leases_can_expire(now) &&
+         wards_must_ask(evidence_, board_);
+}
+
+bool Guard::on_power(const PowerSeen& answer, Instant now) {
+  return std::ranges::any_of(others_, [&](auto& one) { return one.second.on_power(answer, now); });
+}
+
+bool Guard::on_outlets(const OutletAnswer& answer, Instant now) {
+  return std::ranges::any_of(others_,
+                             [&](auto& one) { return one.second.on_outlets(answer, now); });
+}
+
+void Guard::on_bmc_guid(HostId host, const Bits128& guid) {
+  for (auto& [domain, seen] : others_) seen.on_bmc_guid(host, guid);
+}
+
+void Guard::poll_power(Turn& turn) {
+  std::set<HostId> needed;
+  for (const auto domain : std::exchange(needs_proof_, {}))
+    if (const auto seen = others_.find(domain); seen != others_.end())
+      wake_at(seen->second.poll_power(needed, turn));
+  for (const HostId host : std::exchange(sessions_, needed))
+    if (!needed.contains(host)) ended_sessions_.insert(host);
+  for (const HostId host : std::exchange(ended_sessions_, {}))
+    turn.orders.release_bmcs.push_back(host);
+}
+
+// A host that cannot read this domain could neither take it over, nor learn what it has taken.
+Level Guard::level_of_neighbours(Level most, Turn& turn) {
+  auto neighbours = settings_.wards;
+  neighbours.push_back(settings_.guardian);
+  older_.clear();
+  Level lowest = most;
+  for (const auto domain : neighbours) {
+    auto* seen = other(domain, turn.now.at);
+    if (seen == nullptr) continue;
+    seen->read(true, turn);
+    wake_at(turn.now.at + kWatchInterval);
+    const auto oldest = seen->oldest_reader(most);
+    if (oldest && oldest->level < most) older_[domain] = *oldest;
+    lowest = std::min(lowest, oldest ? oldest->level : Level{});
+  }
+  return lowest;
+}
+
 void Guard::rest() {
+  ended_sessions_.merge(sessions_);
+  sessions_.clear();
+  needs_proof_.clear();
+  older_.clear();
   others_.clear();
   wards_.clear();
   overflow_.rest();
@@ -55,12 +120,13 @@ void Guard::rest() {
   next_ = Instant::never();
 }
 
-OtherDomain* Guard::other(DomainId domain) {
+OtherDomain* Guard::other(DomainId domain, Instant now) {
   const auto hosts = settings_.others.find(domain);
   if (hosts == settings_.others.end()) return nullptr;
-  const auto [found, fresh] =
-      others_.try_emplace(domain, domain, hosts->second, evidence_.timing(), me_);
-  if (fresh) found->second.on_observer(evidence_.observer_fit());
+  const auto [found, fresh] = others_.try_emplace(domain, domain, hosts->second, settings_.devices,
+                                                  settings_.own, evidence_.timing(), me_);
+  if (fresh)
+    found->second.on_observer(evidence_.observer_fit(), wards_must_ask(evidence_, board_), now);
   return &found->second;
 }
 
@@ -113,10 +179,11 @@ Generation Guard::counted_here(const TakenGuest& taken) const {
 // word of its decider was read after this domain's lock had gone on.
 void Guard::look_back(OwnCell<Decision>& cell, Turn& turn) {
   const auto guardian = cell.wanted().guardian;
-  auto* seen = other(guardian);
+  auto* seen = other(guardian, turn.now.at);
   if (seen == nullptr) return;
   const auto now = turn.now.at;
-  if (!look_back_) look_back_ = LookBack{now};
+  if (!look_back_) look_back_ = LookBack{now, now};
+  if (now - look_back_->began > volume_patience(evidence_.timing())) needs_proof_.insert(guardian);
   auto& since = look_back_->since;
   wake_at(now + kAskAgainInterval);
   seen->read(true, turn);
@@ -170,7 +237,13 @@ void Guard::look_back(OwnCell<Decision>& cell, Turn& turn) {
 void Guard::tick(OwnCell<Decision>& cell, bool armed, std::set<GuestId> unplaced,
                  const FindRoom& room, Turn& turn) {
   unplaced_ = std::move(unplaced);
-  for (auto& [domain, seen] : others_) seen.on_observer(evidence_.observer_fit());
+  const bool asked = !others_.empty() && wards_must_ask(evidence_, board_);
+  if (asked || others_.empty() || settings_.wards.empty()) asked_at_ = turn.now.at;
+  left_out_by_ = turn.now.at - asked_at_.value_or(turn.now.at) > evidence_.timing().feed_window
+                     ? member_that_leaves_out(evidence_, board_)
+                     : kNoHost;
+  for (auto& [domain, seen] : others_)
+    seen.on_observer(evidence_.observer_fit(), asked, turn.now.at);
   if (cell.wanted().looks_back) return look_back(cell, turn);
   if (cell.wanted().guardian != settings_.guardian) cell.change().guardian = settings_.guardian;
   std::set<DomainId> theirs, ours;
@@ -183,13 +256,14 @@ void Guard::tick(OwnCell<Decision>& cell, bool armed, std::set<GuestId> unplaced
   if (std::any_of(bids.begin(), bids.end(), unguarded))
     std::erase_if(cell.change().bids, unguarded);
   for (const auto domain : ours) watch(domain, cell, armed, room, turn);
-  auto* guardian = cell.wanted().seeks.empty() ? nullptr : other(settings_.guardian);
+  auto* guardian =
+      cell.wanted().seeks.empty() ? nullptr : other(settings_.guardian, turn.now.at);
   if (guardian != nullptr) wake_at(overflow_.await_bids(*guardian, turn));
 }
 
 void Guard::watch(DomainId domain, OwnCell<Decision>& cell, bool armed, const FindRoom& room,
                   Turn& turn) {
-  auto* seen = other(domain);
+  auto* seen = other(domain, turn.now.at);
   if (seen == nullptr) return;
   auto& ward = wards_[domain];
   const auto now = turn.now.at;
@@ -204,6 +278,7 @@ void Guard::watch(DomainId domain, OwnCell<Decision>& cell, bool armed, const Fi
   };
   const auto& wards = settings_.wards;
   const bool guarded = std::find(wards.begin(), wards.end(), domain) != wards.end();
+  if (armed && guarded) needs_proof_.insert(domain);
   if (!armed || !guarded)
     overflow_.drop_bids(domain, cell);
   else if (!seen->life().empty())
@@ -238,7 +313,7 @@ void Guard::watch(DomainId domain, OwnCell<Decision>& cell, bool armed, const Fi
     turn.note({Severity::warning, "guard", {}, {}, {}, {},
                "every host of " + domain_text(domain) + " is dead or has left"});
   // What they had under way may still land, also in the cells that are to be read.
-  const auto drained = *seen->gone() + counted_by_clock(me_.late_writes);
+  const auto drained = drained_at(*seen, now);
   if (now < drained) return wake_at(drained);
   if (ward.seen_to || !cell.settled()) return;
   if (!ward.reads_from) {
@@ -264,6 +339,15 @@ void Guard::watch(DomainId domain, OwnCell<Decision>& cell, bool armed, const Fi
     ask(domain, ward, *seen, cell, turn);
   else
     take(ward, *seen, cell, static_cast<std::size_t>(at - cell.wanted().takeovers.begin()), turn);
+}
+
+// A storage that has stalled may hold the writes of hosts that are off.
+Instant Guard::drained_at(const OtherDomain& seen, Instant now) const {
+  const auto delay = seen.write_delay(me_.late_writes);
+  const auto drained = *seen.gone() + late_wait(delay);
+  if (delay >= me_.late_writes) return drained;
+  const auto after_stall = stall_drained_at(evidence_, me_.late_writes);
+  return std::max(drained, after_stall.value_or(now + late_wait(me_.late_writes)));
 }
 
 // The record of a guest that was ceded to this domain, and that this one has not taken, or has left
@@ -453,11 +537,13 @@ void Guard::settle_taken(DomainId domain, OtherDomain& seen, OwnCell<Decision>& 
 // What was ceded, and whether a host there has had it. What is not on that domain's list any more
 // it has left to this one, or it is forgotten when nothing here tells of it.
 void Guard::settle_ceded(DomainId domain, OwnCell<Decision>& cell, Turn& turn) {
-  auto* seen = other(domain);
+  auto* seen = other(domain, turn.now.at);
   if (seen == nullptr) return;
   wake_at(seen->poll_words(turn.now.at));
   const auto on_its_way = [&](const CededGuest& one) { return one.domain == domain && !one.there; };
-  seen->read(std::ranges::any_of(cell.wanted().ceded, on_its_way), turn);
+  const bool awaited = std::ranges::any_of(cell.wanted().ceded, on_its_way);
+  if (awaited) needs_proof_.insert(domain);
+  seen->read(awaited, turn);
   wake_at(overflow_.ask_back(domain, *seen, cell, counted_by_clock(me_.late_writes), turn));
   const auto* leading = seen->word();
   if (leading == nullptr) return;
@@ -552,8 +638,15 @@ void Guard::add_problems(const Decision& said, std::vector<Problem>& list) const
     return;
   }
   add_ceded_problems(said, list);
+  for (const auto& [domain, oldest] : older_)
+    if (oldest.level <= said.level)
+      list.push_back({"older-release/neighbour"_problem,
+                      about(domain),
+                      {{"other", oldest.host}, {"level", said.level.value}}});
   for (const auto domain : settings_.wards) {
     const auto* seen = known(domain);
+    if (left_out_by_ != kNoHost)
+      list.push_back({"takeover-waits/left-out"_problem, about(domain), {{"other", left_out_by_}}});
     if (seen == nullptr || !seen->silent()) continue;
     if (const auto ward = wards_.find(domain); ward != wards_.end() && ward->second.obstacle)
       list.push_back(*ward->second.obstacle);

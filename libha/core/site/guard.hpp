@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "libha/core/site/overflow.hpp"
+#include "libha/core/site/ward_replies.hpp"
 
 namespace wardom::core {
 
@@ -25,6 +26,7 @@ struct GuardSettings {
   std::vector<DomainId> wards;                  // whose guardian the own domain is
   std::map<DomainId, std::vector<HostId>> others;  // all other domains' hosts, each sorted by id
   bool outdated_record_waits{false};            // as in Placing
+  OtherDevices devices{};                       // of the wards' and the guardian's hosts
 };
 
 class Guard {
@@ -43,6 +45,16 @@ class Guard {
   void pause(Instant now);
   void wait_to_resume(Instant now);
   bool on_read(const CellsRead& read, Instant now);  // false: not asked for here
+  // These come to every host. false: it is repeated, or from no other domain, and gets no reply.
+  bool on_request(const WardRequest& request, Instant now);
+  bool on_power(const PowerSeen& answer, Instant now);  // false: not asked for here
+  bool on_outlets(const OutletAnswer& answer, Instant now);
+  void on_bmc_guid(HostId host, const Bits128& guid);
+  // At the end of every tick, also if this host decides no more: it has sessions to close.
+  void poll_power(Turn& turn);
+  // The newest format level up to `most` that the guardian and the wards read. While this host
+  // decides, and the domain's level may rise.
+  Level level_of_neighbours(Level most, Turn& turn);
 
   // At each look around; able: this host may act now.
   void note_company(bool able, Instant now);
@@ -55,6 +67,8 @@ class Guard {
   bool has_bid(const Decision& said) const;
   // As Overflow::give().
   void offer(OwnCell<Decision>& cell, std::vector<GuestId> unplaced, bool certain, Turn& turn);
+  // That host is of a ward, whose leases this host would see expire.
+  bool can_time(HostId host, Instant now) const;
   // It decides no more: what it knows of others' silence is timed anew when it does.
   void rest();
   // A turn begins: what is waited for says anew when.
@@ -82,7 +96,8 @@ class Guard {
     bool overrides_outdated{false};     // a person has asked for these too
   };
 
-  OtherDomain* other(DomainId domain);
+  OtherDomain* other(DomainId domain, Instant now);
+  Instant drained_at(const OtherDomain& seen, Instant now) const;
   Generation counted_here(const TakenGuest& taken) const;
   void look_back(OwnCell<Decision>& cell, Turn& turn);
   const OtherDomain* known(DomainId domain) const;
@@ -112,10 +127,18 @@ class Guard {
   std::map<DomainId, OtherDomain> others_;  // that were looked at
   std::map<DomainId, Ward> wards_;
   struct LookBack {
+    Instant began;
     Instant since;
     bool asked{false};
   };
   std::optional<LookBack> look_back_;
+  RequestFilter requests_;
+  std::optional<Instant> asked_at_;    // when wards_must_ask() last held
+  HostId left_out_by_;                 // if it has not for long
+  std::set<DomainId> needs_proof_;     // as of this turn
+  std::set<HostId> sessions_;          // with other domains' BMCs
+  std::set<HostId> ended_sessions_;    // to be closed, so that the next ones tell their GUIDs
+  std::map<DomainId, OtherDomain::Reader> older_;  // who keeps the format level from rising
   std::set<GuestId> unplaced_;  // as of this turn
   std::map<GuestId, Instant> gone_since_;  // to another domain, as both say
   Instant next_{Instant::never()};

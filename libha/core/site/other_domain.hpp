@@ -2,14 +2,18 @@
 // live, and what its deciders have said. One thread, pure.
 #pragma once
 
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "libha/core/detect/evidence.hpp"
 #include "libha/core/model/board.hpp"
 #include "libha/core/model/problem.hpp"
 #include "libha/core/model/turn.hpp"
+#include "libha/core/site/other_power.hpp"
 
 namespace wardom::core {
 
@@ -21,8 +25,10 @@ inline constexpr Duration kWordsInterval = std::chrono::seconds{2};
 class OtherDomain {
  public:
   // hosts: as wardom.toml names them, sorted by id.
-  OtherDomain(DomainId domain, const std::vector<HostId>& hosts, const Timing& timing,
-              const VolumeReady& volume);
+  OtherDomain(DomainId domain, const std::vector<HostId>& hosts, const OtherDevices& devices,
+              DomainId observer, const Timing& timing, const VolumeReady& volume);
+  OtherDomain(const OtherDomain&) = delete;
+  OtherDomain& operator=(const OtherDomain&) = delete;
 
   // Reads what the board wants and, where that is `watched`, its slots.
   void read(bool watched, Turn& turn);
@@ -32,8 +38,15 @@ class OtherDomain {
   Instant poll_words(Instant now, Duration interval = kWordsInterval);
   bool on_read(const CellsRead& read, Instant now);  // false: not asked for here
   void on_stall(Instant now, Duration length);
-  // As Evidence::on_observer, of this host.
-  void on_observer(bool fit);
+  // fit: as Evidence::on_observer, of this host. asked: as wards_must_ask().
+  void on_observer(bool fit, bool asked, Instant now);
+  // Its sender lives. If it is for a grant, the silence of all is timed anew.
+  void on_request(const WardRequest& request, Instant now);
+  // As OtherPower's, while a proof is missing.
+  Instant poll_power(std::set<HostId>& sessions, Turn& turn);
+  bool on_power(const PowerSeen& answer, Instant now);
+  bool on_outlets(const OutletAnswer& answer, Instant now);
+  void on_bmc_guid(HostId host, const Bits128& guid) { evidence_.on_bmc_guid(host, guid); }
   // Takes a person's confirmation that a host is off. Returns why not; none: it counts, until that
   // host writes its slot again.
   std::optional<std::string> confirm_dead(const OperatorAsk& command, Instant now);
@@ -45,7 +58,7 @@ class OtherDomain {
   const std::string& life() const { return life_; }
   bool lives() const { return lives_; }  // some slot has grown lately
   bool silent() const { return silent_; }  // every slot that can be read stands still
-  // While it is silent: one problem for each host that is not known to be dead.
+  // While it is silent: the problems that name each host that is not known to be dead.
   void add_awaited_hosts(std::vector<Problem>& list) const;
   // The arguments of `host confirm-dead` for the first of its hosts that has ever run.
   std::vector<Argument> any_boot() const;
@@ -57,6 +70,17 @@ class OtherDomain {
   const Decision* word() const;
   // Since when each has been gone; none: see life().
   std::optional<Instant> gone() const { return life_.empty() ? gone_ : std::nullopt; }
+  // For how long after that a write of theirs may land. late: L_late.
+  Duration write_delay(Duration late) const;
+  // This host would prove each of its hosts dead, if they fell silent.
+  bool leases_can_expire(Instant now) const;
+  // The newest format level up to `most` that all its hosts read, also those that are down, and a
+  // host that reads no newer one. nullopt: its slots have not been read yet.
+  struct Reader {
+    Level level;
+    HostId host;
+  };
+  std::optional<Reader> oldest_reader(Level most) const;
   std::optional<Instant> slots_issued() const { return slots_issued_; }
   // It was all read since, and can be relied upon.
   bool known_since(Instant since) const;
@@ -69,7 +93,13 @@ class OtherDomain {
     bool slots{false};
   };
   void judge_slots(Instant now);
-  std::optional<Problem> missing_proof(HostId host, Instant now) const;
+  std::string sign_of_life(Instant now) const;
+  HostId heard_host(Instant now) const;
+  void note_powered_off(Instant now);
+  bool is_powered_off(HostId host) const;
+  std::optional<Problem> unknown_host(HostId host) const;
+  bool is_gone(HostId host, Instant now) const;
+  Problem awaited_problem(const std::vector<HostId>& hosts, Instant now) const;
   bool stranger_may_have_guests(HostId host) const;
   void begin_anew(std::string why);
 
@@ -77,6 +107,15 @@ class OtherDomain {
   Timing timing_;
   Evidence evidence_;
   Board board_;
+  OtherPower power_;
+  // The last write of each slot whose host was proved to be off after it.
+  std::map<HostId, std::pair<Incarnation, Sequence>> powered_off_;
+  struct Heard {
+    HostId host;
+    Instant at;
+  };
+  std::optional<Heard> granted_;  // the newest request for a grant
+  std::optional<Heard> heard_;    // and that of any kind
   std::optional<Reading> reading_;
   Instant next_slots_{};
   std::optional<Instant> words_polled_;

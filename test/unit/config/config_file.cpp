@@ -472,7 +472,7 @@ TEST_CASE("a_domain_is_guarded_by_another_one") {
   REQUIRE(config.has_value());
   CHECK(config.value().find_domain(DomainId{2})->guardian == DomainId{1});
   CHECK(config.value().find_domain(DomainId{1})->guardian == DomainId{});
-  CHECK_FALSE(config.value().volume.ride_out);  // the file does not say
+  CHECK(config.value().volume.ride_out);
   expect_one(guarded("d3"), "domain.guardian names \"d3\", which no [[domain]] has");
   expect_one(guarded("d2"), "domain.guardian names the domain itself");
 }

@@ -107,7 +107,7 @@ TEST_CASE("a_majority_extends_for_its_timeout_after_a_heartbeat_or_grants_from_a
 }
 
 TEST_CASE("a_majority_counts_only_under_terms_that_every_readable_heartbeat_names") {
-  Ride ride(false, kRideWindow);  // as with a guardian
+  Ride ride(false, kRideWindow);
   ride.submitted(at(0s), {}, {60'000, 77});
   ride.acknowledged(at(0s));
   const Grants grants{ride.stamp(at(50s)), {}, 77};
@@ -129,6 +129,31 @@ TEST_CASE("an_off_reading_counts_only_in_the_directory_that_the_heartbeats_name"
   CHECK(ride.accept(grants, at(1s)) == at(5s));
   ride.submitted(at(2s), {}, {0, 78});
   CHECK_FALSE(ride.accept(grants, at(1s)));
+}
+
+TEST_CASE("the_grants_of_all_need_the_guardian_that_every_heartbeat_names") {
+  constexpr DomainId kGuardian{4};
+  Slot slot;
+  state_ride_out(slot, true, kGuardian, Level{3});
+  CHECK_FALSE(slot.rides_out);
+  state_ride_out(slot, true, kGuardian, Level{4});
+  Ride first(true, kRideWindow);
+  first.submitted_slot(at(0s), slot);
+  first.acknowledged(at(0s));
+  Ride ride(true, kRideWindow);
+  ride.resume(first.kept().value());
+  const auto stamp = ride.stamp(at(5s));
+  const auto accepts = [&](DomainId granted) {
+    return ride.accept({stamp, {}, 0, 0, granted}, at(0s)).has_value();
+  };
+  CHECK(accepts(kGuardian));
+  CHECK_FALSE(accepts(DomainId{}));
+  CHECK_FALSE(accepts(DomainId{5}));
+  state_ride_out(slot, true, DomainId{}, Level{4});
+  ride.submitted_slot(at(1s), slot);
+  CHECK_FALSE(accepts(DomainId{}));
+  ride.acknowledged(at(1s));
+  CHECK(accepts(DomainId{}));
 }
 
 TEST_CASE("a_successor_goes_by_what_all_heartbeats_say_that_may_be_read") {

@@ -12,13 +12,16 @@ std::vector<DaemonMessage> daemon_messages() {
   PublishRequest publish{44, samples::members({1}), samples::members({2}), samples::members({3}),
                          samples::load(), {HostId{4}}, LockVersion{12}, samples::incarnation(4),
                          Level{2}, {Level{1}, Level{2}}};
+  publish.guardian = DomainId{3};
+  publish.watched = {77, samples::members({1}), samples::members({2})};
   return {Hello{1234, 99}, ReadRequest{Ticket{7}, {{Region::slot, 3}, {Region::table, 4}}},
           WriteRequest{Ticket{8}, {Region::decision, 3}, Bytes(5000, 6), Level{2}},
           publish, PublishRequest{},
           ListStartRequest{Ticket{9}, GuestId{samples::bits(5)}},
           SettleStartRequest{GuestId{samples::bits(6)}, {4711, 12345, "/machine-qemu"}},
           UnlistRequest{GuestId{samples::bits(7)}},
-          ExtendRequest{{Instant{Duration{1234567890123}}, {HostId{2}, HostId{2000}}}}};
+          ExtendRequest{{Instant{Duration{1234567890123}}, {HostId{2}, HostId{2000}}, 0, 0,
+                         DomainId{3}}}};
 }
 
 std::vector<KeeperMessage> keeper_messages() {

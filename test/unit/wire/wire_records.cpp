@@ -580,6 +580,8 @@ TEST_CASE("changed_guests_and_retirements_are_stored_from_level_4") {
   slot.host_name = std::string(kMaxHostNameBytes, 'n');
   slot.changed.add(GuestId{{1}});
   slot.lost_holds = 3;
+  slot.guardian = DomainId{250};
+  slot.watched = {77, samples::members({1}), samples::members({127})};
   CHECK(decode_slot(encode_slot(slot)).value() == slot);
   CHECK(decode_slot(encode_slot(slot, Level{3}), Level{3}).value().changed.empty());
   Decision decision;

@@ -151,7 +151,7 @@ class UdpBeats::Impl {
   using Clock = std::chrono::steady_clock;
   struct Peer {
     Address address;
-    int fd{-1};  // sends to this peer alone
+    int fd{-1};  // of a member, it sends to nobody else
   };
   struct Bound {
     Link link{Link::mgmt};
@@ -175,6 +175,7 @@ class UdpBeats::Impl {
   };
 
   Result<void> add_peer(const BeatPeer& peer, std::uint16_t port);
+  Result<void> add_others(Link link, const BeatOptions& options);
   Result<int> add_socket(Link link, bool first);
   bool watch(int fd, std::uint64_t tag) const;
   void run();
@@ -239,6 +240,23 @@ Result<void> UdpBeats::Impl::set_up(const BeatOptions& options) {
     auto added = add_peer(peer, options.port);
     if (!added) return added;
   }
+  for (const Link link : kAllLinks)
+    if (auto added = add_others(link, options); !added) return added;
+  return success();
+}
+
+Result<void> UdpBeats::Impl::add_others(Link link, const BeatOptions& options) {
+  if (options.others.empty()) return success();
+  const auto made = add_socket(link, false);
+  if (!made) return failure(made.error().message);
+  auto& mine = way(link);
+  for (const auto& other : options.others) {
+    const auto address = parse(other.addresses[index_of(link)], options.port, "");
+    if (!address || address.value().storage.ss_family != mine.own.storage.ss_family) continue;
+    mine.sources.push_back(source_of(address.value().storage));
+    mine.peers.emplace(other.host, Peer{address.value(), made.value()});
+  }
+  std::sort(mine.sources.begin(), mine.sources.end());
   return success();
 }
 

@@ -43,6 +43,9 @@ struct BeatOptions {
   std::array<std::string, kLinks> own;  // this host's numeric address per Link
   std::uint16_t port{0};                // 1..65535, the same on all hosts and links
   std::vector<BeatPeer> peers;          // at most kMaxDomainHosts, without this host
+  // Hosts of other domains, which get few datagrams and so share a socket. An address that cannot
+  // be used is left out.
+  std::vector<BeatPeer> others{};
 };
 
 struct BeatCounters {

@@ -451,7 +451,8 @@ void KeeperClient::publish(const port::SelfView& view) {
                                     view.sees_disk, view.load, view.unasked, view.votes_under,
                                     view.yielded, view.level, view.speaks, view.seeks,
                                     view.majority,
-                                    static_cast<std::uint32_t>(whole_ms(view.vote_lasts))});
+                                    static_cast<std::uint32_t>(whole_ms(view.vote_lasts)),
+                                    view.guardian, view.watched});
 }
 
 void KeeperClient::list_start(Ticket ticket, GuestId guest) {

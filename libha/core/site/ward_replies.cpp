@@ -1,0 +1,52 @@
+#include "libha/core/site/ward_replies.hpp"
+
+#include <algorithm>
+
+#include "libha/core/base/fourth_level.hpp"
+#include "libha/core/detect/outage.hpp"
+#include "libha/core/detect/proofs.hpp"
+
+namespace wardom::core {
+
+bool RequestFilter::is_new(const WardRequest& request) {
+  const std::pair sent{request.incarnation.number, request.at};
+  auto& newest = newest_[request.from];
+  if (sent <= newest) return false;
+  newest = sent;
+  return true;
+}
+
+void speak_for_domain(GuardianReply& reply, const Evidence& evidence,
+                      const std::vector<HostId>& dead) {
+  const auto& own = evidence.of(evidence.self());
+  const auto directory = evidence.majority_terms().directory;
+  const auto& slot = own.disk.slot;
+  // A daemon that has started in an outage has only its journal, and leaves nobody out.
+  if (slot && (own.disk.incarnation != evidence.own() || slot->majority.directory != directory))
+    return;
+  reply.directory = directory;
+  for (const HostId host : dead)
+    if (slot && std::ranges::count(slot->unasked, host) != 0) reply.unasked.push_back(host);
+}
+
+HostId member_that_leaves_out(const Evidence& evidence, const Board& board) {
+  const auto counts_this_host = [&](HostId host) {
+    const auto* member = evidence.find(host);
+    if (member == nullptr) return former_member_is_gone(evidence, board, host);
+    const auto& disk = member->disk;
+    if (host == evidence.self() || member->dead_since) return true;
+    if (!disk.slot) return disk.empty_issued.has_value();
+    // The daemon of a host that has left may reply once more.
+    const bool gone = disk.slot->state == SlotState::left &&
+                      disk.longest_stood >= lease_silence(evidence.timing());
+    return gone || disk.speaks.newest < kFourthLevel || asks_this_host(evidence, *member);
+  };
+  const auto found = std::ranges::find_if_not(evidence.directory(), counts_this_host);
+  return found == evidence.directory().end() ? kNoHost : *found;
+}
+
+bool wards_must_ask(const Evidence& evidence, const Board& board) {
+  return evidence.asked_since() && member_that_leaves_out(evidence, board) == kNoHost;
+}
+
+}  // namespace wardom::core
