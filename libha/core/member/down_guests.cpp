@@ -32,6 +32,20 @@ bool restarts_elsewhere(const Board& board, GuestId guest) {
   return entry.anew == Anew::elsewhere && entry.failures > 0;
 }
 
+// It was down in another domain for as long as this one waited for proof.
+bool is_being_taken_over(const Board& board, GuestId guest) {
+  const auto* leading = board.leading_decision();
+  return leading != nullptr && std::ranges::any_of(leading->takeovers, [&](const Takeover& one) {
+           return std::ranges::any_of(one.guests, [&](const TakenGuest& taken) {
+             return taken.guest == guest && !taken.here;
+           });
+         });
+}
+
+bool was_down_before(const Board& board, GuestId guest) {
+  return restarts_elsewhere(board, guest) || is_being_taken_over(board, guest);
+}
+
 }  // namespace
 
 bool gives_no_sign_of_guests(HostState state) {
@@ -88,7 +102,7 @@ void DownGuests::check(const std::vector<HostView>& hosts, Instant now) {
   next_check_ = now + kDownCheckInterval;
   auto before = std::exchange(since_, {});
   for (const auto& one : all(hosts)) {
-    const auto first = restarts_elsewhere(board_, one.guest) ? now - kNormalTransition : now;
+    const auto first = was_down_before(board_, one.guest) ? now - kNormalTransition : now;
     since_[one.guest] = std::min(first, before.try_emplace(one.guest, now).first->second);
   }
 }
@@ -100,7 +114,7 @@ std::vector<DownGuest> DownGuests::list(const std::vector<HostView>& hosts, bool
   std::erase_if(guests, [&](const DownGuest& one) {
     if (!reads_volume && one.kind != Kind::silent && one.kind != Kind::off_here) return true;
     if (one.kind == Kind::silent || one.kind == Kind::lost || one.kind == Kind::failed ||
-        restarts_elsewhere(board_, one.guest))
+        was_down_before(board_, one.guest))
       return false;
     const auto since = since_.find(one.guest);
     return since == since_.end() || now - since->second < kNormalTransition;
