@@ -72,7 +72,13 @@ void NoSilence::sample() {
   }
   for (const auto& guest : d_.guests) {
     note_crash(guest);
-    if (!is_down(guest))
+    // Pacemaker has stopped it, or its start by hand never reached the volume.
+    const auto knows_it_as_stopped = [&](const auto& host) {
+      if (crashed_.contains(guest.id) || !is_informed(*host, kStopNoticedWithin)) return false;
+      const auto view = host->loop->member().guest_called(guest.name);
+      return view && view->entry.wanted == Wanted::stopped;
+    };
+    if (!is_down(guest) || std::ranges::any_of(d_.hosts, knows_it_as_stopped))
       down_since_.erase(guest.id);
     else if (now - down_since_.try_emplace(guest.id, now).first->second >= kLongestSilence)
       for (const auto& host : d_.hosts)
@@ -105,8 +111,6 @@ void NoSilence::check_named(const Host& asked, const GuestTruth& guest) {
   const auto view = asked.loop->member().guest_called(guest.name);
   if (!view) return;                                                         // another domain's
   if (guest.managed && asked.loop->member().level() < kFourthLevel) return;  // has no such record
-  // Pacemaker has stopped it, or its start by hand never reached the volume.
-  if (view->entry.wanted == Wanted::stopped && !crashed_.contains(guest.id)) return;
   if (view->owner != kNoHost) {
     const auto& owner = *d_.hosts.at(view->owner.value - 1U);
     // Nobody sees the guests of a host that runs without its wardomd or libvirt.

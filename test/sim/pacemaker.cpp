@@ -111,7 +111,8 @@ void Domain::check_stopped(const Host& host, const GuestTruth& guest, Time due) 
                          std::to_string(host.id.value));
   // In and after an outage, a daemon that is catching up on the slots does not act either.
   const auto back = std::max(host.storage_back, host.io_errors_ended);
-  const bool away = !host.storage_ok || clock.now() < back + volume_patience(options.timing);
+  const bool away =
+      !host.storage_ok || host.io_errors || clock.now() < back + volume_patience(options.timing);
   if (away || host.grants_only || (host.loop && lacks_volume(*host.loop))) return;
   const auto* table = table_of(host);
   if (table == nullptr) return;
