@@ -48,7 +48,7 @@ class JustProtected(ScenarioCase):
         self.quiet_watch(15.0)  # for the report of n2 to name it
         self.cluster.must("n2", "sh", "-ec", "wardomctl guest protect g2; pkill -STOP -x wardomd")
         self.cluster.lab("cut", "n2")
-        self.await_recovery("n2")
+        self.await_started_once(["g2"], ["n1", "n3"], known_there=True)
         self.before["g2"] = self.cluster.truth()["g2"]
         self.quiet_watch(5.0)
         self.assertNotIn("not protected", self.cluster.must("n1", "wardomctl", "timeline"))
