@@ -85,7 +85,7 @@ def upgrade_from(commit):
         violations = Path(folder) / "violations"
         env = os.environ | {"WARDOM_BIN": str(programs), "WARDOM_SAFETY_RECORD": str(violations),
                             "PYTHONPATH": f"{source}/test/lab:{REPOSITORY}/test/lab"}
-        code = subprocess.run([sys.executable, HERE / "upgrade_scenario.py", f"From{commit}"],
+        code = subprocess.run([sys.executable, HERE / "upgrade_scenario.py", "-k", commit],
                               env=env).returncode
         return UNSAFE if violations.exists() else code
 

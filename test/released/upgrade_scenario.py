@@ -28,12 +28,45 @@ NEW_LEVEL = 4
 FIRST_LEVEL_WITH_IDS = 3
 
 
-class Upgrade(ScenarioCase):
-    """A subclass is named after its commit."""
+class TwoReleases(ScenarioCase):
+    """A subclass with a test ends in the name of its commit."""
 
-    released_level: int
     links = LINKS
     services = ("keeper", "wardomd")
+
+    def reset(self):
+        """No test follows in this lab."""
+
+    def assert_no_two_writers(self):
+        with safety.checking(safety.Rule.ONE_WRITER):
+            super().assert_no_two_writers()
+
+    def assert_no_start(self, since_ms):
+        if starts := self.cluster.starts(since_ms):
+            safety.violate(safety.Rule.NO_HARM, starts)
+
+    def await_level(self, level, hosts=None):
+        """Every cell of the domain is of that format level, as each host has read them."""
+        for host in hosts or self.cluster.host_names:
+            for key in ("level", "oldest_level"):
+                eventually(f"{host} tells {key} {level}",
+                           lambda: (self.cluster.status(host) or {}).get(key) == level, 60.0,
+                           self.cluster.picture)
+
+    def install(self, host, settle):
+        """As the package does: new files, two checks, a restart of each daemon."""
+        for program, link in self.links.items():
+            self.cluster.must(host, "ln", "-sfT", str(NEW / program), link)
+        self.cluster.must(host, "wardomctl", "config", "check")
+        self.cluster.must(host, "wardom-keeper", "--check")
+        for service in self.services:
+            self.cluster.ask_manager(host, "stop", service)
+            self.cluster.ask_manager(host, "start", service)
+            settle()
+
+
+class Upgrade(TwoReleases):
+    released_level: int
 
     def test_cuts_before_during_and_after_a_rolling_upgrade(self):
         self.upgraded = set()
@@ -54,25 +87,6 @@ class Upgrade(ScenarioCase):
         self.await_level(NEW_LEVEL)
         self.stall_storage()
         self.cut("n3", decider="n3")
-
-    def reset(self):
-        """No test follows in this lab."""
-
-    def assert_no_two_writers(self):
-        with safety.checking(safety.Rule.ONE_WRITER):
-            super().assert_no_two_writers()
-
-    def assert_no_start(self, since_ms):
-        if starts := self.cluster.starts(since_ms):
-            safety.violate(safety.Rule.NO_HARM, starts)
-
-    def await_level(self, level):
-        """Every cell of the domain is of that format level, as each host has read them."""
-        for host in self.cluster.host_names:
-            for key in ("level", "oldest_level"):
-                eventually(f"{host} tells {key} {level}",
-                           lambda: (self.cluster.status(host) or {}).get(key) == level, 60.0,
-                           self.cluster.picture)
 
     def read_boot_ids(self):
         return {host: self.cluster.must(host, "cat", "/proc/sys/kernel/random/boot_id")
@@ -165,16 +179,8 @@ class Upgrade(ScenarioCase):
         self.end_step()
 
     def upgrade(self, host):
-        """As the package does: new files, two checks, a restart of each daemon."""
         self.begin_step(host)
-        for program, link in self.links.items():
-            self.cluster.must(host, "ln", "-sfT", str(NEW / program), link)
-        self.cluster.must(host, "wardomctl", "config", "check")
-        self.cluster.must(host, "wardom-keeper", "--check")
-        for service in self.services:
-            self.cluster.ask_manager(host, "stop", service)
-            self.cluster.ask_manager(host, "start", service)
-            self.await_agreement()
+        self.install(host, self.await_agreement)
         self.upgraded.add(host)
         # A lease that the new keeper failed to renew would expire within D.
         self.quiet_watch(self.cluster.status(host)["profile"]["d_s"], also=self.assert_nobody_dead)
@@ -239,6 +245,68 @@ class Froma3aa4e31(Fromed687a8):
                     (("config", "restore"), self.cluster.must(writer, "cat", "/tmp/backup"))):
                 self.cluster.must(reader, "tee", "/tmp/input", stdin=text)
                 self.assertEqual(self.cluster.ctl(reader, *words, "/tmp/input")["changed"], [])
+
+
+class GuardiansOfa3aa4e31(TwoReleases):
+    """Two domains guard each other, and one is upgraded long before the other."""
+
+    timeout_s = 15
+    up_words = ("--hosts", "6", "--domains", "2", "--guests", "6", "--guarded",
+                "--majority-timeout", str(timeout_s))
+
+    def test_each_takes_the_other_over_and_rides_out_an_outage(self):
+        old, new = ("n1", "n2", "n3"), ("n4", "n5", "n6")
+        self.upgrade(new)
+        self.stall_storage(self.timeout_s - 2)
+        self.await_level(3, old + new)
+        self.switch_off(old, guardian=new)
+        self.switch_off(new, guardian=old)
+        self.upgrade(old)
+        self.await_level(NEW_LEVEL)
+        for host in ("n1", "n4"):
+            eventually(f"{host} has no limit on an outage", lambda: (
+                self.cluster.status(host)["volume_outage"]["limit_ms"] is None), 60.0)
+        self.stall_storage(2 * self.timeout_s + 10)
+
+    def await_whole(self, hosts):
+        def is_whole(host):
+            status = self.cluster.status(host)
+            return status and status["decider"] and all(
+                view["state"] == "alive" for view in status["hosts"])
+
+        eventually(f"{hosts} are whole", lambda: all(map(is_whole, hosts)), 90.0,
+                   self.cluster.picture)
+
+    def begin_step(self):
+        self.began_ms, self.before = run.now_ms(), self.cluster.truth()
+
+    def upgrade(self, hosts):
+        self.begin_step()
+        for host in hosts:
+            self.install(host, lambda: self.await_whole(hosts))
+        self.assert_all_untouched()
+
+    def stall_storage(self, seconds):
+        self.begin_step()
+        storage.control(self.cluster.record, "pause")
+        self.quiet_watch(seconds)
+        storage.control(self.cluster.record, "resume")
+        self.await_whole(self.cluster.host_names)
+        self.assert_all_untouched()
+
+    def switch_off(self, hosts, guardian):
+        self.begin_step()
+        lost = [guest for guest, was in self.before.items() if was["running_on"][0] in hosts]
+        for host in hosts:
+            self.cluster.lab("cut", host)
+        where = self.await_started_once(lost, (), 120.0)
+        self.assertLessEqual(set(where.values()), set(guardian))
+        for host in hosts:
+            self.cluster.lab("power", host, "on")
+        self.await_whole(hosts)
+        self.assert_no_two_writers()
+        started = [start["guest"] for start in self.cluster.starts(self.began_ms)]
+        self.assertCountEqual(started, lost)
 
 
 if __name__ == "__main__":
