@@ -76,6 +76,8 @@ void GuestsFeature::open(CommandHandlers& handlers) {
   owners_.emplace(context_.io, context_.config, context_.self.domain,
                   site::through_keeper(context_.options.keeper_socket),
                   [] { return read_clocks().at; });
+  handlers.add(locator_.emplace(context_.io, context_.sight,
+                                site::through_keeper(context_.options.keeper_socket)));
   to_core.search_owners_by([this](OwnerQuery query, OwnerFound then) {
     owners_->find(std::move(query), std::move(then));
   });

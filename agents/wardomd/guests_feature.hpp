@@ -22,6 +22,7 @@
 #include "libha/features/guests/probes/up_watch.hpp"
 #include "libha/features/guests/protection_requests.hpp"
 #include "libha/features/guests/second_copy_watch.hpp"
+#include "libha/features/status/guest_locator.hpp"
 
 namespace wardom::daemon {
 
@@ -68,6 +69,7 @@ class GuestsFeature final : public Feature {
   std::optional<DefinitionExchange> definitions_;
   std::optional<NewGuests> new_guests_;
   std::optional<OwnerSearch> owners_;
+  std::optional<GuestLocator> locator_;
 };
 
 }  // namespace wardom::daemon

@@ -17,8 +17,9 @@ namespace wardom::api {
 enum class GuestCondition : std::uint8_t {
   unconfirmed,  // it was last seen running, but its host or that host's wardomd is silent
   down,         // it is stopped, and is to run or has failed under Pacemaker
+  elsewhere,    // another domain has taken it over
 };
-BOOST_DESCRIBE_ENUM(GuestCondition, unconfirmed, down)
+BOOST_DESCRIBE_ENUM(GuestCondition, unconfirmed, down, elsewhere)
 
 // The responses are those in force, whether the guest's own or wardom.toml's.
 struct Guest {
@@ -37,13 +38,15 @@ struct Guest {
   FailureResponse on_io_error{FailureResponse::leave};
   FailureResponse on_shutdown{FailureResponse::leave};
   std::optional<GuestCondition> condition{};
+  std::optional<std::string> domain{};  // that has it, if that is not the one which answers
 };
 BOOST_DESCRIBE_STRUCT(Guest, (),
                       (name, uuid, owner, state, generation, manager, priority, wanted, isolation,
-                       isolation_from, failures, on_crash, on_io_error, on_shutdown, condition))
+                       isolation_from, failures, on_crash, on_io_error, on_shutdown, condition,
+                       domain))
 template <std::derived_from<Guest> AnyGuest>
 void json_keys(mapping::Keys<AnyGuest>& keys) {
-  keys.omit_default(&Guest::condition);
+  keys.omit_default(&Guest::condition).omit_default(&Guest::domain);
 }
 
 struct ListedGuest : Guest {
@@ -86,6 +89,7 @@ struct GuestDetails : Guest {
   boost::json::object settings{};
   std::optional<std::string> disks_on{};
   std::optional<std::string> home{};
+  std::optional<std::string> taken_from{};  // the host of another domain that had it before
   std::vector<std::string> needs{};
   std::vector<Problem> problems{};
   std::optional<std::string> xml{};
@@ -94,13 +98,14 @@ BOOST_DESCRIBE_STRUCT(GuestDetails, (Guest),
                       (phase, holder, since_ms, memory_mib, vcpus, reason, waived, prefer, avoid,
                        apart, soft, apart_by, together, labels, after, up_when, up, alive_when,
                        on_hang, max_pause_ms, post_copy, pinned, storage_fence, settings, disks_on,
-                       home, needs, problems, xml))
+                       home, taken_from, needs, problems, xml))
 inline void json_keys(mapping::Keys<GuestDetails>& keys) {
   using G = GuestDetails;
   json_keys<G>(keys);
   keys.may_lack(&G::soft, &G::apart_by, &G::together, &G::alive_when, &G::on_hang, &G::max_pause_ms,
                 &G::post_copy, &G::pinned, &G::storage_fence, &G::settings, &G::disks_on,
                 &G::problems, &G::xml);
+  keys.omit_default(&G::taken_from);
 }
 
 struct QemuProcess {

@@ -44,6 +44,7 @@
 #include "libha/features/pacemaker/pacemaker_desk.hpp"
 #include "libha/features/pacemaker/pacemaker_requests.hpp"
 #include "libha/features/reports/report_desk.hpp"
+#include "libha/features/status/guest_locator.hpp"
 #include "libha/features/status/live_views.hpp"
 #include "libha/features/status/views.hpp"
 #include "libha/features/status/what_if.hpp"
@@ -124,11 +125,29 @@ void view_of_all_guests(const CommandHandlers& handlers, const Call<Typed>& call
 
 // --- Commands that need more than one object.
 
+// nullptr: this domain has the guest, or there is no other, or the volume has not been read.
+GuestLocator* locator_for(const CommandHandlers& handlers, const std::string& guest) {
+  const auto sight = handlers.sight();
+  auto* locator = handlers.find<GuestLocator>();
+  if (locator == nullptr || !has_read_all(sight.loop.member())) return nullptr;
+  const auto known = sight.loop.member().guest_called(guest);
+  return !known || other_domain_of(sight, *known) != nullptr ? locator : nullptr;
+}
+
+template <class Typed, auto render>
+std::function<void()> view_later(const CommandHandlers& handlers, const Call<Typed>& call) {
+  return [&handlers, request = call.request, line = call.line, answer = call.answer] {
+    view<Typed, render>(handlers, {request, line, answer});
+  };
+}
+
 void show_guest(const CommandHandlers& handlers, const Call<api::ShowGuest>& call) {
   const auto sight = handlers.sight();
   const auto& name = call.request.guest;
   if (const auto more = ambiguity(sight, name, recorded_as(sight, name)); !more.empty())
     return call.fail(kUsage, more);
+  if (auto* locator = locator_for(handlers, name))
+    return locator->show(call, view_later<api::ShowGuest, guest_show>(handlers, call));
   view<api::ShowGuest, guest_show>(handlers, call);
 }
 
@@ -140,6 +159,10 @@ void ask_why(const CommandHandlers& handlers, const Call<api::AskWhy>& call) {
     if (const auto more = ambiguity(sight, name, guests); !more.empty())
       return call.fail(kUsage, more);
     if (guests.empty() && !has_read_all(sight.loop.member())) return call.answer(not_yet());
+    // It may be an unprotected guest of this domain.
+    if (auto* locator = locator_for(handlers, name);
+        locator != nullptr && (!guests.empty() || !why(handlers.status(), call.request)))
+      return locator->why(call, view_later<api::AskWhy, why>(handlers, call));
   }
   view<api::AskWhy, why>(handlers, call);
 }

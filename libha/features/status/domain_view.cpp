@@ -101,14 +101,15 @@ void DomainView::keep_guests(const Sight& sight) {
   for (auto& view : guests_by_name(sight)) {
     auto& entry = view.entry;
     std::string().swap(entry.xml);
-    const api::DomainGuest guest{.name = input::as_utf8(entry.name),
-                                 .uuid = entry.guest,
-                                 .owner = names.host_name(view.owner),
-                                 .wanted = entry.wanted,
-                                 .manager = entry.manager,
-                                 .memory_mib = entry.memory_kib / 1024,
-                                 .vcpus = entry.vcpus,
-                                 .restarted_ms = restart_time(entry)};
+    const api::DomainGuest guest{
+        .name = input::as_utf8(entry.name),
+        .uuid = entry.guest,
+        .owner = names.host_name(other_domain_of(sight, view) == nullptr ? view.owner : kNoHost),
+        .wanted = entry.wanted,
+        .manager = entry.manager,
+        .memory_mib = entry.memory_kib / 1024,
+        .vcpus = entry.vcpus,
+        .restarted_ms = restart_time(entry)};
     if (entry.hand_over && view.owner != kNoHost) {
       const bool arrives = entry.phase == GuestPhase::claimed_incoming;
       migrations_.push_back({.guest = guest.name,

@@ -68,16 +68,12 @@ GuestState state_of(core::Running running) {
   return GuestState::unknown;
 }
 
-api::Guest guest_object(const Sight& sight, const Names& names, const core::GuestView& view) {
-  const auto& entry = view.entry;
+api::Guest recorded_guest(const Sight& sight, const GuestEntry& entry) {
   const auto response_to = [&](Failure kind) {
     return core::response_to(kind, entry, sight.config.guests.failures);
   };
-  const auto state = guest_state(sight, view);
   return {.name = entry.name,
           .uuid = entry.guest,
-          .owner = names.host_name(view.owner),
-          .state = state,
           .generation = entry.generation,
           .manager = entry.manager,
           .priority = entry.priority,
@@ -87,8 +83,18 @@ api::Guest guest_object(const Sight& sight, const Names& names, const core::Gues
           .failures = entry.manager == Manager::wardom ? entry.failures : std::uint16_t{0},
           .on_crash = response_to(Failure::crash),
           .on_io_error = response_to(Failure::io_error),
-          .on_shutdown = response_to(Failure::shutdown),
-          .condition = guest_condition(sight, view, state)};
+          .on_shutdown = response_to(Failure::shutdown)};
+}
+
+api::Guest guest_object(const Sight& sight, const Names& names, const core::GuestView& view) {
+  auto guest = recorded_guest(sight, view.entry);
+  guest.state = guest_state(sight, view);
+  guest.condition = guest_condition(sight, view, guest.state);
+  if (const auto* domain = other_domain_of(sight, view))
+    guest.domain = domain->name;
+  else
+    guest.owner = names.host_name(view.owner);
+  return guest;
 }
 
 std::optional<std::int64_t> ms_of(const std::optional<Duration>& time) {
@@ -187,7 +193,16 @@ std::optional<api::Disarmed> disarmed_object(const core::Member& member) {
   return disarmed;
 }
 
+// The core names some host of that domain in place of the owner.
+const DomainConfig* other_domain_of(const Sight& sight, const core::GuestView& view) {
+  if (sight.config.domains.size() < 2 || sight.loop.member().evidence().has(view.owner))
+    return nullptr;
+  const auto* host = sight.config.find_host(view.owner);
+  return host == nullptr ? nullptr : sight.config.find_domain(host->domain);
+}
+
 GuestState guest_state(const Sight& sight, const core::GuestView& view) {
+  if (other_domain_of(sight, view) != nullptr) return GuestState::unknown;
   const auto& entry = view.entry;
   const bool held = entry.phase == GuestPhase::holding && !entry.parting &&
                     view.owner != kNoHost && !holder_has_rebooted(sight, view);
@@ -207,6 +222,7 @@ std::optional<api::GuestCondition> guest_condition(const Sight& sight, const cor
   const auto& entry = view.entry;
   const auto now = sight.loop.now().at;
   const auto& member = sight.loop.member();
+  if (other_domain_of(sight, view) != nullptr) return api::GuestCondition::elsewhere;
   const bool has_failed = core::has_failed_under_pacemaker(entry);
   if (state == GuestState::stopped && (entry.wanted == Wanted::running || has_failed))
     return api::GuestCondition::down;
@@ -357,8 +373,15 @@ Result<api::GuestDetails> guest_show(const StatusContext& sight, const api::Abou
   const auto view = sight.loop.member().guest_called(request.guest);
   if (!view)
     return guests_unknown(sight.loop.member()) ? Error{kGuestsUnknown} : no_guest(request.guest);
-  const auto& entry = view->entry;
-  api::GuestDetails shown{guest_object(sight, names, *view)};
+  auto shown = recorded_details(sight, view->entry);
+  static_cast<api::Guest&>(shown) = guest_object(sight, names, *view);
+  shown.problems = problem_list(domain_problems(sight), false, view->entry.name);
+  return shown;
+}
+
+api::GuestDetails recorded_details(const Sight& sight, const GuestEntry& entry) {
+  const Names names(sight.config, sight.loop.member());
+  api::GuestDetails shown{recorded_guest(sight, entry)};
   shown.phase = core::to_text(entry.phase);
   shown.holder = to_text(entry.holder);
   shown.since_ms = entry.since;
@@ -386,7 +409,7 @@ Result<api::GuestDetails> guest_show(const StatusContext& sight, const api::Abou
   shown.disks_on = names.host_name(core::disk_host(entry));
   shown.home = names.host_name(entry.home.host);
   shown.needs = entry.needs;
-  shown.problems = problem_list(domain_problems(sight), false, entry.name);
+  shown.taken_from = names.host_name(entry.away.from);
   shown.xml = entry.xml;
   return shown;
 }

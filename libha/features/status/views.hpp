@@ -16,6 +16,8 @@ std::optional<api::Power> power_word(core::Power power);
 std::vector<std::vector<std::string>> split_groups(const Names& names, const core::Member& member);
 std::optional<unsigned> spare_hosts(const StatusContext& sight);
 std::optional<api::Disarmed> disarmed_object(const core::Member& member);
+// That has taken the guest over; nullptr: none has.
+const DomainConfig* other_domain_of(const Sight& sight, const core::GuestView& view);
 // One word for people, with what the guest's host reports of it.
 api::GuestState guest_state(const Sight& sight, const core::GuestView& view);
 // `state`: its guest_state().
@@ -29,6 +31,8 @@ std::vector<api::Host> host_list(const Sight& sight);
 Result<api::HostDetails> host_show(const StatusContext& sight, const api::AboutHost& request);
 Result<std::vector<api::ListedGuest>> guest_list(const Sight& sight);
 Result<api::GuestDetails> guest_show(const StatusContext& sight, const api::AboutGuest& request);
+// Without its owner, its state and its problems.
+api::GuestDetails recorded_details(const Sight& sight, const GuestEntry& entry);
 api::GuestHere guest_here(const Sight& sight, const api::AboutGuest& request);
 api::HostHere host_here(const Sight& sight);
 

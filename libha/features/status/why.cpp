@@ -156,7 +156,9 @@ Result<api::Why> why(const StatusContext& sight, const api::WhyRequest& request)
   if (const auto view = member.guest_called(about)) {
     const auto state = guest_state(sight, *view);
     std::string text = "now: " + api::plain_state(state, guest_condition(sight, *view, state));
-    text += view->owner == kNoHost ? ", and no host has it" : " on " + core::host_text(view->owner);
+    if (other_domain_of(sight, *view) == nullptr)
+      text +=
+          view->owner == kNoHost ? ", and no host has it" : " on " + core::host_text(view->owner);
     if (!view->entry.reason.empty()) text += ": " + view->entry.reason;
     return api::Why{about,
                     api::WhyKind::guest,

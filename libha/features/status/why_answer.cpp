@@ -48,6 +48,8 @@ std::string state_sentence(const Sight& sight, const core::GuestView& guest) {
   if (condition == api::GuestCondition::unconfirmed)
     return "was last seen running" + on + ", which cannot confirm that now";
   if (condition == api::GuestCondition::down) return "is down";
+  if (const auto* domain = other_domain_of(sight, guest))
+    return "was taken over by domain " + domain->name;
   switch (state) {
     case running:
       return "runs" + on;
@@ -83,6 +85,15 @@ std::string state_sentence(const Sight& sight, const core::GuestView& guest) {
 }
 
 }  // namespace
+
+std::string away_text(const Sight& sight, const GuestEntry& entry) {
+  const auto* from = sight.config.find_host(entry.away.from);
+  if (from == nullptr) return {};
+  const auto& domain = sight.config.find_domain(from->domain)->name;
+  return "it was taken over from " + from->name + ", because " +
+         (entry.away.had_no_place ? "domain " + domain + " had no place for it"
+                                  : "all hosts of domain " + domain + " were dead");
+}
 
 std::vector<std::string> answer_about(const StatusContext& sight, const core::HostView& host,
                                       const runtime::Recovery* last) {
@@ -127,6 +138,7 @@ std::vector<std::string> answer_about(const StatusContext& sight, const core::Gu
   std::vector<std::string> answer{
       entry.name + " " +
       (has_time ? Names(sight).show(outlook.front()).what : state_sentence(sight, guest))};
+  if (auto away = away_text(sight, entry); !away.empty()) answer.push_back(std::move(away));
   if (last == nullptr) return answer;
   const auto incident = history::incident_of(sight.loop.book(), *last);
   const auto outage = std::ranges::find(incident.guests, entry.guest, &history::Outage::guest);

@@ -14,4 +14,7 @@ std::vector<std::string> answer_about(const StatusContext& sight, const core::Ho
 std::vector<std::string> answer_about(const StatusContext& sight, const core::GuestView& guest,
                                       const runtime::Recovery* last);
 
+// Why the guest is not in the domain that it comes from; empty: it is there.
+std::string away_text(const Sight& sight, const GuestEntry& entry);
+
 }  // namespace wardom::daemon

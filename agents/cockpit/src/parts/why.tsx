@@ -16,8 +16,8 @@ const COLUMNS: Column<Row>[] = [
 ];
 
 /** The facts that led to a host's or guest's state. Asked again at once when `state` changes. */
-export function Why({ about, state }: { about: string; state: string }) {
-  const poll = usePoll({ do: "why", about }, 3000, TIMEOUT_MS, { cue: state });
+export function Why({ about, state, everyMs = 3000 }: { about: string; state: string; everyMs?: number }) {
+  const poll = usePoll({ do: "why", about }, everyMs, TIMEOUT_MS, { cue: state });
   return (
     <Section title="Why">
       <View poll={poll}>

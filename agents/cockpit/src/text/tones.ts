@@ -8,7 +8,7 @@ const WORDS: Record<Exclude<Tone, "unknown">, string> = {
   bad: "dead isolated split storage-cut down silent lost crashed hung refused failed failing critical paused-ioerror given-up evacuating",
   warning: "suspect daemon-down mgmt-lost storage-lost degraded warning unconfirmed watch quarantined paused yielded disarmed",
   busy: "starting stopping claiming claimed assigned migrating yielding queued waiting checking",
-  info: "note",
+  info: "note elsewhere",
   off: "maintenance left stopped off cancelled",
   good: "alive up ok on running healthy armed done finished completed",
 };

@@ -8,6 +8,7 @@ import { HostLink } from "../../parts/links";
 import { Problems } from "../../parts/problems";
 import { StateLabel } from "../../parts/state";
 import { Empty } from "../../parts/view";
+import { Why } from "../../parts/why";
 import { href, useRoute } from "../../router";
 import { formatNumber } from "../../text/format";
 import { conditionOf, entriesOf, type Site, type SiteDomain } from "../../views/site";
@@ -15,6 +16,9 @@ import { SiteView } from "../../views/site-poll";
 import { ConsoleLink, EntryTable } from "./entries";
 
 type Kind = "domain" | "host" | "guest";
+
+/** Each answer about another domain's guest reads all tables of the cluster. */
+const WHY_EVERY_MS = 30_000;
 
 function Known({ site, domain, kind, name }: { site: Site; domain: SiteDomain; kind: Kind; name: string }) {
   const { domains, hosts, guests } = site;
@@ -49,6 +53,7 @@ function Known({ site, domain, kind, name }: { site: Site; domain: SiteDomain; k
         </div>
       )}
       <Problems problems={problems} own={site.domain} />
+      {kind === "guest" && entry && named.length === 1 && <Why about={name} state={`${entry.state} ${entry.host}`} everyMs={WHY_EVERY_MS} />}
       {kind === "domain" && <Section title="Hosts"><EntryTable label="Hosts" entries={entries.filter((one) => one.kind === "host")} empty="None." /></Section>}
       {kind !== "guest" && (
         <Section title="Guests">
