@@ -111,7 +111,9 @@ Result<void> Errand::look_up(bool host_wanted) {
   if (request_.plug.empty()) return failure("no host is named; give plug");
   // A person, or pcmk_host_map, names a host as wardom.toml does.
   host_ = request_.plug_is_node ? nullptr : config_.find_host(request_.plug);
-  if (host_ != nullptr && host_->domain == self_->domain) return success();
+  // A guardian's `doctor` reads the BMCs of another domain.
+  const bool only_reads = request_.action == Action::status && request_.bmc_only;
+  if (host_ != nullptr && (host_->domain == self_->domain || only_reads)) return success();
   const auto matched = nodes().host_of(request_.plug);
   if (!matched) return matched.error();
   host_ = matched.value();

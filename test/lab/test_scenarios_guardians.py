@@ -6,6 +6,7 @@ Run as root: /usr/bin/python3 test/lab/test_scenarios_guardians.py
 
 from __future__ import annotations
 
+import json
 import re
 import shlex
 import unittest
@@ -87,6 +88,22 @@ class RackSwitchedOff(GuardedCase):
         self.cluster.lab("pull", "n4")
         eventually("a guest of a silent host is not called running",
                    lambda: self.cluster.ctl("n1", "why", "g4")["state"] != "running")
+
+
+@slow
+class BmcOutOfReach(GuardedCase):
+    up_words = TWO_DOMAINS
+
+    def warned_of(self):
+        reports = [self.cluster.run(host, "wardomctl", "doctor", "--json") for host in SECOND]
+        return [finding["where"] for report in reports
+                for check in json.loads(report.stdout)["checks"] if check["check"] == "bmc"
+                for finding in check["findings"] if "guards its domain" in finding["what"]]
+
+    def test_the_doctor_of_one_host_of_the_guardian_names_it(self):
+        self.assertEqual(self.warned_of(), [])
+        self.cluster.lab("bmc", "n2", "down")
+        self.assertEqual(self.warned_of(), ["n2"])
 
 
 @slow

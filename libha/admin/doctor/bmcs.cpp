@@ -50,11 +50,28 @@ void judge_new_login(const BmcProbe& probe, const DaemonView& daemon, CheckResul
               "if its password has changed, see \"Change the BMCs' password\" in hosts.md");
 }
 
+// wardomd reads these only once their domain is silent, and so cannot warn of them beforehand.
+void judge_ward_probe(const BmcProbe& probe, CheckResult& result) {
+  const auto& ran = probe.ran;
+  if (ran.code == kAgentSaysOn || ran.code == kAgentSaysOff || ran.start_error != 0) return;
+  result.warn(probe.host,
+              "this host guards its domain, and cannot read its BMC, so a takeover would wait for "
+              "the leases: " +
+                  (ran.code ? reason_in(ran.said) : "no answer in time"),
+              "check that this host reaches that BMC, and has its password file");
+}
+
 }  // namespace
 
 CheckResult judge_bmcs(const Setup& setup, const DaemonView& daemon,
-                       const std::vector<BmcProbe>& probes) {
+                       const std::vector<BmcProbe>& all_probes) {
   CheckResult result;
+  std::vector<BmcProbe> probes;
+  for (const auto& probe : all_probes)
+    if (setup.config.find_host(probe.host)->domain == setup.self.domain)
+      probes.push_back(probe);
+    else
+      judge_ward_probe(probe, result);
   std::vector<std::string> without;
   for (const auto* host : setup.config.members(setup.self.domain))
     if (!host->bmc && host->outlets.empty()) without.push_back(host->name);

@@ -34,6 +34,18 @@ struct Setup {
     std::erase(hosts, &self);
     return hosts;
   }
+
+  // Its share of the hosts with a BMC in the domains that its own guards. Each is somebody's.
+  [[nodiscard]] std::vector<const HostConfig*> share_of_wards() const {
+    const auto members = config.members(self.domain);
+    std::vector<const HostConfig*> share;
+    std::size_t count = 0;
+    for (const auto& host : config.hosts) {
+      if (!host.bmc || config.find_domain(host.domain)->guardian != self.domain) continue;
+      if (members[count++ % members.size()] == &self) share.push_back(&host);
+    }
+    return share;
+  }
 };
 
 struct ConfigFacts {

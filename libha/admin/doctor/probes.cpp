@@ -159,6 +159,7 @@ std::vector<BmcProbe> probe_bmcs(const Setup& setup, const std::string& config_f
     if (next != hosts.end()) hosts.front() = *next;
     hosts.resize(1);
   }
+  for (const auto* host : setup.share_of_wards()) hosts.push_back(host);
   return in_parallel(hosts, [&](const HostConfig* host) {
     return BmcProbe{host->name, proc::run_child({"fence_wardom", "--action", "status", "--plug",
                                                  host->name, "--config", config_file, "--bmc-only"},

@@ -22,7 +22,7 @@ OwnLinks probe_links(const HostConfig& self);
 RingFacts probe_ring(Timeout timeout, bool with_health);
 Result<corosync_conf::NodeList> probe_corosync_conf();
 // Opens one session with the BMC of each other host; or only with that of the next one, so that
-// the doctors of all hosts try each BMC once.
+// the doctors of all hosts try each BMC once. Also with its share of the guarded domains' BMCs.
 std::vector<BmcProbe> probe_bmcs(const Setup& setup, const std::string& config_file,
                                  Timeout timeout, bool only_next);
 // Never opens the device.
