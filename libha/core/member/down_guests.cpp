@@ -46,6 +46,12 @@ bool was_down_before(const Board& board, GuestId guest) {
   return restarts_elsewhere(board, guest) || is_being_taken_over(board, guest);
 }
 
+// A host whose lease ends kills its guests long before it can yield them, and then joins anew.
+bool has_outlasted_its_holder(const DownGuest& guest, const std::vector<HostView>& hosts) {
+  const auto host = std::ranges::find(hosts, guest.host, &HostView::host);
+  return host != hosts.end() && host->incarnation.number > guest.boot.number;
+}
+
 }  // namespace
 
 bool gives_no_sign_of_guests(HostState state) {
@@ -102,7 +108,8 @@ void DownGuests::check(const std::vector<HostView>& hosts, Instant now) {
   next_check_ = now + kDownCheckInterval;
   auto before = std::exchange(since_, {});
   for (const auto& one : all(hosts)) {
-    const auto first = was_down_before(board_, one.guest) ? now - kNormalTransition : now;
+    const bool overdue = was_down_before(board_, one.guest) || has_outlasted_its_holder(one, hosts);
+    const auto first = overdue ? now - kNormalTransition : now;
     since_[one.guest] = std::min(first, before.try_emplace(one.guest, now).first->second);
   }
 }
