@@ -70,7 +70,8 @@ class Outages(ConsoleCase):
         self.await_row("Hosts", Host="n2", State="dead", Power="off")
         where = self.await_recovery("n2")
         self.await_row("Guests", Guest="g2", State="running", Host=where["g2"])
-        self.await_row("Guests", Guest="g2", State="restarted")
+        browser.wait("g2 is marked", lambda: "restarted" in
+                     self.await_row("Guests", Guest="g2")["State"])
         timeline = self.assert_timeline("n1", "n2", where)
         verdict = next(step for step in timeline["steps"] if step["what"] == "verdict")
         self.assert_live(self.shown_ms() - timeline["first_sign"] - verdict["t_ms"])
