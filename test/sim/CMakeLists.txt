@@ -149,7 +149,16 @@ add_test(NAME sim.takeover_names_guests COMMAND wardom-sim --seed 162 --hours 0.
 # A stop for Pacemaker ends while the volume gives I/O errors.
 add_test(NAME sim.stop_in_io_errors COMMAND wardom-sim --seed 78400348 --hours 0.17
          --faults hang/1/3/0/3526049/740000,power-cut/1/4/1/13018182/9602221,cut-all/1/4/1/14092649/182000,fence/4/3/1/15659974/299000,hang/3/5/2/6320747/5550000,reset/2/1/2/6541912/94000,fence/4/2/3/2638996/52000,io-errors/5/2/3/2842012/2581000)
-set_tests_properties(sim.stop_in_io_errors sim.takeover_names_guests sim.takeover_waits_for_locks
+# A guest is killed as its host's lease ends, and yielded much later, while nobody decides.
+add_test(NAME sim.late_yield_is_named COMMAND wardom-sim --seed 394 --rollouts
+         --faults storage-stall/3/3/0/872325/3972000,power-cut/2/4/0/9722619/74000)
+# A host dies with its guest after it was deleted from wardom.toml.
+add_test(NAME sim.removed_owner_is_named COMMAND wardom-sim --seed 512 --rollouts)
+# A host without wardomd hangs for longer than its vote lasts.
+add_test(NAME sim.vote_lapses_in_a_hang COMMAND wardom-sim --seed 669 --rollouts)
+set_tests_properties(sim.removed_owner_is_named sim.vote_lapses_in_a_hang
+                     sim.late_yield_is_named sim.stop_in_io_errors
+                     sim.takeover_names_guests sim.takeover_waits_for_locks
                      sim.vote_of_a_new_host sim.vote_kept_in_sync sim.upgrade_before_the_join
                      sim.listed_host_bars_nobody sim.unprotect_during_stop
                      sim.refusing_hosts_are_asked_again sim.last_write_of_a_blocklisted_host

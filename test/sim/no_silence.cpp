@@ -115,6 +115,13 @@ void NoSilence::check_named(const Host& asked, const GuestTruth& guest) {
     const auto& owner = *d_.hosts.at(view->owner.value - 1U);
     // Nobody sees the guests of a host that runs without its wardomd or libvirt.
     if (is_executing(owner) && !is_informed(owner, kLongestSilence)) return;
+    // A host that wardom.toml names no more is not watched. One problem names all its guests.
+    const auto names_its_guests = [&](const core::Problem& problem) {
+      return problem.id.name == "removed-host-owns-guests" &&
+             problem.about.hosts == std::vector{owner.id};
+    };
+    if (std::ranges::any_of(asked.loop->member().problems(asked.loop->now().at), names_its_guests))
+      return;
   }
   ++d_.marks["checks that a guest that is down is named"];
   if (!is_reported(asked, guest))

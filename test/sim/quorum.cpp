@@ -85,6 +85,10 @@ void Domain::form_ring(Host& host, const RingId& ring) {
 
 void Domain::wait_for_poll(Host& host, Duration time) {
   const auto number = ++host.votes.timer;
+  // A corosync that has hung for so long finds this timer due before it does anything else.
+  clock.in(time, [&host, number] {
+    if (host.frozen && !host.suspended && host.votes.timer == number) host.votes.cast = false;
+  });
   on_host(host, time, [this, &host, number] {
     auto& votes = host.votes;
     if (votes.timer != number) return;

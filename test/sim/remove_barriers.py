@@ -69,6 +69,9 @@ BARRIERS = {
         ("ward_timed_anew",
          "  if (!request.for_grant) return;",
          "  if ({removed} || !request.for_grant) return;"),
+        ("ward_timed_anew",
+         "  if (proof.proof == Proof::lease_expired && heard_host(now) == host)",
+         "  if (!{removed} && proof.proof == Proof::lease_expired && heard_host(now) == host)"),
     ],
     "core/site/other_power.cpp": [
         ("device_watched",
