@@ -114,6 +114,9 @@ class Services(RemedyCase, AdminCase):
     def test_a_file_was_edited_on_one_host(self):
         self.cluster.must("n2", "sh", "-c", f"printf '[placement]\\ntolerate = 1\\n' >>{TOML}; "
                           "systemctl restart wardomd")
+        # Until the new wardomd knows that no push is under way, the remedy is to ask again.
+        eventually("it has a command", lambda: any(
+            one["commands"] for one in self.shown("n2", "config-differs") or []), 30.0)
         self.follow("n2", "config-differs")
 
     def test_the_domain_was_left_disarmed(self):
