@@ -308,6 +308,27 @@ class Balance(RemedyCase):
 
 
 @slow
+class StartRefusedBeforeAClaim(RemedyCase, ResourceCase):
+    def test_the_guest_is_named_on_every_host(self):
+        xml = ("<domain type='qemu'><name>g9</name><memory unit='MiB'>16</memory>"
+               "<uuid>99999999-9999-4999-8999-999999999999</uuid><os><type>hvm</type></os>"
+               "<devices><disk type='file'><source file='/tmp/local.img'/><target dev='hda'/>"
+               "</disk></devices></domain>")
+        for host in self.cluster.host_names:
+            self.cluster.must(host, "tee", "/tmp/g9.xml", stdin=xml)
+        self.create("g9", config="/tmp/g9.xml")
+        self.managed.remove("g9")  # it never runs
+        for asked in self.cluster.host_names:
+            self.await_shown(asked, "guest-start-failed", "g9")
+        self.assertEqual(self.view("g9"), {"state": None})
+        self.cluster.must("n1", "cibadmin", "--delete", "--scope", "resources", "--xml-text",
+                          '<primitive id="vm-g9"/>')
+
+    def reset(self):
+        """No test follows in this lab, and the problem lasts for an hour."""
+
+
+@slow
 class UnderPacemaker(RemedyCase, ResourceCase):
     def await_given_up(self):
         eventually("Pacemaker has stopped it", lambda: self.view("g2").get("wanted") == "stopped"
