@@ -51,7 +51,8 @@ void add_protected_guests(const std::string& socket, AllGuests all, ChosenGuests
   const bool only_wardoms = all == AllGuests::wardoms || all == AllGuests::running;
   for (const auto& guest : ask_for_list<api::ListGuests>(socket, kAskPatience, chosen)) {
     if (only_wardoms && guest.manager == Manager::pacemaker) continue;
-    if (all == AllGuests::running && guest.wanted != Wanted::running) continue;
+    if (all == AllGuests::taken_over && !guest.taken_from) continue;
+    if (all == AllGuests::running && (guest.wanted != Wanted::running || guest.domain)) continue;
     chosen.guests.push_back({printable(guest.name), to_uuid(guest.uuid), guest.priority});
   }
 }
@@ -232,7 +233,10 @@ int for_each_guest(const std::string& socket, const GuestChoice& choice,
   auto chosen = choose_guests(socket, choice, action);
   put_in_order(socket, action, chosen.guests);
   if (chosen.guests.empty() && chosen.exit_code == kDone && !choice.as_json)
-    std::cout << "--all finds no guest for this command\n";
+    std::cout << (action.all == AllGuests::taken_over
+                      ? "this domain has no guest that it took over from another; to bring its own "
+                        "guests home, run the command on a host of its guardian\n"
+                      : "--all finds no guest for this command\n");
   return run_batch(socket, chosen, choice.as_json, choice.names.size() == 1, action);
 }
 

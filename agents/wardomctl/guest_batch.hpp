@@ -35,8 +35,9 @@ struct ChosenGuest {
 // What --all stands for.
 enum class AllGuests : std::uint8_t {
   protected_ones,
-  wardoms,  // the same without those that Pacemaker manages
-  running,  // of Wardom's
+  wardoms,     // the same without those that Pacemaker manages
+  running,     // of Wardom's
+  taken_over,  // from another domain
   unprotected,
   every,
 };

@@ -32,6 +32,7 @@ struct MigrateOptions {
   std::string max_pause;
   std::string timeout;
   std::string bandwidth;
+  bool home{false};
   bool copy_storage{false};
   bool dry_run{false};
   bool detach{false};
@@ -41,7 +42,8 @@ struct MigrateOptions {
 // Only what an older wardomd would silently leave undone.
 Result<api::MigrateRequest> migration_fields(const CLI::App& command,
                                              const MigrateOptions& options) {
-  api::MigrateRequest fields{.copy_storage = options.copy_storage,
+  api::MigrateRequest fields{.home = options.home,
+                             .copy_storage = options.copy_storage,
                              .dry_run = options.dry_run,
                              .detach = options.detach,
                              .in_window = options.in_window};
@@ -92,11 +94,11 @@ int migrate_guests(const std::string& socket, const CLI::App& command, MigrateOp
   if (const auto timed = set_migration_times(command, options, request); !timed)
     return fail(kUsage, "guest migrate " + timed.error().message);
   auto& names = options.guests.names;
-  if (names.empty())
+  if (names.empty() && !options.home)
     return fail(kUsage, options.guests.all
                             ? "guest migrate --all: name the host where they are to run"
                             : "guest migrate: name a guest, or several or --all and then the host");
-  if (options.guests.all || names.size() > 1) {
+  if (!options.home && (options.guests.all || names.size() > 1)) {
     request.to = std::move(names.back());
     names.pop_back();
   }
@@ -109,7 +111,7 @@ int migrate_guests(const std::string& socket, const CLI::App& command, MigrateOp
   };
   GuestAction action{plain && request.to ? api::request_of<api::MigrateGuest>(request, who())
                                          : api::request_of<api::RequestMigration>(request, who()),
-                     print, AllGuests::running};
+                     print, options.home ? AllGuests::taken_over : AllGuests::running};
   action.exit_code = [](const json::value& result) -> int {
     const auto reply = api::reply_in<api::MigrateGuest>(result);
     if (!reply) return kFailed;
@@ -170,6 +172,8 @@ void add_guest_migrate(CLI::App& guest, const std::string& socket, int& exit_cod
   add_guest_choice<api::MigrationDryRun, api::MigrationOutcome, api::UnrecordedMigration>(
       *command, options->guests, "Every running guest that Wardom manages")
       ->description("Guests, by name or UUID, and last the HOST; one guest alone: the best host");
+  command->add_flag("--home", options->home,
+                    "No HOST: back to the domain from which they were taken over");
   command
       ->add_option("--mode", options->mode,
                    "post-copy switches at once, and loses the guest if either host dies meanwhile")

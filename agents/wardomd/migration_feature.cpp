@@ -8,10 +8,12 @@ namespace wardom::daemon {
 
 MigrationFeature::MigrationFeature(const Context& context, const needs::Site& site)
     : Feature(context),
-      check_(context.io, context.sight, site, context.history_dir() / "link-paces",
-             [this](HostId host, const auto& request, const auto& answer) {
-               context_.relay->ask(host, request, kRelayAcceptTimeout, answer);
-             }),
+      check_(
+          context.io, context.sight, site, context.history_dir() / "link-paces",
+          [this](HostId host, const auto& request, const auto& answer) {
+            context_.relay->ask(host, request, kRelayAcceptTimeout, answer);
+          },
+          context.is_input<core::AskForArrival>()),
       audit_(context.io, context.sight, site) {}
 
 MigrationTls::Hands MigrationFeature::tls_hands() {
@@ -59,6 +61,8 @@ void MigrationFeature::before_turn(const std::vector<runtime::Arrival>& arrivals
 
 void MigrationFeature::after_turn() {
   tls_.after_turn(context_.member(), *context_.sight().reports, read_clocks().at);
+  if (context_.config.domains.size() > 1)
+    trust_.after_turn(context_.member(), tls_.state(), read_clocks());
   migrations_->tick();
 }
 

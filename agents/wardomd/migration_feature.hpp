@@ -8,6 +8,7 @@
 
 #include "agents/wardomd/feature.hpp"
 #include "libha/features/guests/needs/site.hpp"
+#include "libha/features/migration/domain_trust.hpp"
 #include "libha/features/migration/migration_audit.hpp"
 #include "libha/features/migration/migration_check.hpp"
 #include "libha/features/migration/migration_tls.hpp"
@@ -35,6 +36,7 @@ class MigrationFeature final : public Feature {
 
   MigrationConditionsWatch conditions_{context_.self.mgmt, context_.self.storage};
   MigrationTls tls_{context_.config, context_.self, context_.state_dir(), tls_hands()};
+  DomainTrust trust_{context_.self.name, tls_hands(), context_.is_input<core::MigrationTrust>()};
   MigrationCheck check_;
   MigrationAudit audit_;
   std::unique_ptr<Migrations> migrations_;

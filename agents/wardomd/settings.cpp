@@ -132,8 +132,8 @@ BeatOptions links_of(const Config& config, const HostConfig& self) {
   options.own = {self.mgmt, self.storage};
   for (const auto* host : config.members(self.domain))
     if (host->id != self.id) options.peers.push_back({host->id, {host->mgmt, host->storage}});
-  for (const auto* host : neighbours_of(config, self.domain))
-    options.others.push_back({host->id, {host->mgmt, host->storage}});
+  for (const auto& host : config.hosts)
+    if (host.domain != self.domain) options.others.push_back({host.id, {host.mgmt, host.storage}});
   return options;
 }
 
@@ -142,11 +142,11 @@ libvirt::MigrationOptions migration_of(const Config& config, const HostConfig& s
   if (!config.migration) return options;
   const auto& how = *config.migration;
   options.policy = static_cast<const core::MigrationPolicy&>(how);
-  for (const auto* host : config.members(self.domain))
+  for (const auto& host : config.hosts)
     for (const Link link : {Link::mgmt, Link::storage})
-      if (host->id != self.id)
-        options.ways[{host->id, link}] = {how.uri_of(*host, link), how.data_uri_of(*host, link),
-                                          host->name};
+      if (host.id != self.id)
+        options.ways[{host.id, link}] = {how.uri_of(host, link), how.data_uri_of(host, link),
+                                         host.name};
   return options;
 }
 

@@ -53,11 +53,13 @@ struct ListedGuest : Guest {
   std::uint64_t memory_mib{0};
   std::uint32_t vcpus{0};
   std::string reason{};
+  std::optional<std::string> taken_from{};  // as in GuestDetails
 };
-BOOST_DESCRIBE_STRUCT(ListedGuest, (Guest), (memory_mib, vcpus, reason))
+BOOST_DESCRIBE_STRUCT(ListedGuest, (Guest), (memory_mib, vcpus, reason, taken_from))
 inline void json_keys(mapping::Keys<ListedGuest>& keys) {
   json_keys<ListedGuest>(keys);
   keys.may_lack(&ListedGuest::memory_mib, &ListedGuest::vcpus, &ListedGuest::reason);
+  keys.omit_default(&ListedGuest::taken_from);
 }
 
 // A new setting is shown by `settings` alone.

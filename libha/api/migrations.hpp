@@ -111,6 +111,7 @@ struct MigrateRequest {
   std::string guest{};
   std::optional<std::string> to{};  // none: any host
   bool to_node{false};              // Pacemaker asks, and `to` is its name of a node
+  bool home{false};                 // to the domain from which it was taken over
   // A client that chooses the id asks again by WaitForMigration when `patience_ms` is over.
   std::optional<std::string> id{};
   std::optional<MigrateMode> mode{};
@@ -129,9 +130,9 @@ struct MigrateRequest {
   std::optional<MoveOrigin> balance{};
 };
 BOOST_DESCRIBE_STRUCT(MigrateRequest, (),
-                      (guest, to, to_node, id, mode, max_pause_ms, bandwidth_mib, copy_storage,
-                       dry_run, detach, in_window, one_of_several, patience_ms, timeout_ms,
-                       overrides, balance))
+                      (guest, to, to_node, home, id, mode, max_pause_ms, bandwidth_mib,
+                       copy_storage, dry_run, detach, in_window, one_of_several, patience_ms,
+                       timeout_ms, overrides, balance))
 inline void json_keys(mapping::Keys<MigrateRequest>& keys) {
   using R = MigrateRequest;
   keys.omit_default()

@@ -342,7 +342,9 @@ bool Loop::take_message(const port::Datagram& datagram, core::Now now, core::Ord
     return one != nullptr;
   };
   if (for_the_core(std::get_if<WardRequest>(&decoded.value())) ||
-      for_the_core(std::get_if<GuardianReply>(&decoded.value())))
+      for_the_core(std::get_if<GuardianReply>(&decoded.value())) ||
+      for_the_core(std::get_if<ArrivalRequest>(&decoded.value())) ||
+      for_the_core(std::get_if<ArrivalReply>(&decoded.value())))
     return true;
   const auto* request = std::get_if<wire::RelayRequest>(&decoded.value());
   const auto* reply = std::get_if<wire::RelayReply>(&decoded.value());
@@ -431,7 +433,8 @@ void Loop::take_ring(const port::RingMessage& message, core::Now now, core::Orde
                         if (answer.from == message.from && answer.to == options_.member.self)
                           events_.report_answered(answer);
                       },
-                      [](const WardRequest&) {}, [](const GuardianReply&) {}},
+                      [](const WardRequest&) {}, [](const GuardianReply&) {},
+                      [](const ArrivalRequest&) {}, [](const ArrivalReply&) {}},
              decoded.value());
 }
 
@@ -574,7 +577,7 @@ void Loop::keep_journal(const core::Orders& orders, Instant now) {
 void Loop::carry_out(core::Orders& orders, core::Now now) {
   write_records(orders);
   for (const auto& beat : orders.beats) send_beat(beat, orders.words, now.wall);
-  for (const auto& message : orders.guardian_messages)
+  for (const auto& message : orders.domain_messages)
     std::visit([this](const auto& one) { say_by_datagram(one.to, one); }, message);
   for (const auto& publish : orders.publish)
     ports_.volume.publish({++progress_, publish.sees_mgmt, publish.sees_storage,

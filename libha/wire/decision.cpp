@@ -247,6 +247,26 @@ std::vector<Bid> read_bids(Reader& in) {
   return list;
 }
 
+// Level 4.
+void write_live_bids(Writer& out, const std::vector<Bid>& list) {
+  for (const auto& bid : list) {
+    out.u16(bid.to.value);
+    if (!bid.is_live()) continue;
+    out.u16(bid.from.value);
+    out.u64(bid.generation.value);
+  }
+}
+
+void read_live_bids(Reader& in, std::vector<Bid>& list) {
+  for (auto& bid : list) {
+    bid.to = HostId{in.u16()};
+    if (!bid.is_live()) continue;
+    bid.from = HostId{in.u16()};
+    bid.generation = Generation{in.u64()};
+    if (bid.from == kNoHost) in.fail();
+  }
+}
+
 void write(Writer& out, const std::vector<Takeover>& list) {
   out.u16(static_cast<std::uint16_t>(list.size()));
   for (const auto& one : list) {
@@ -415,6 +435,8 @@ Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
     return failure(too_many("guests without a place", decision.seeks.size(), kMaxSought));
   if (decision.bids.size() > kMaxBids)
     return failure(too_many("bids", decision.bids.size(), kMaxBids));
+  if (decision.level < kFourthLevel && std::ranges::any_of(decision.bids, &Bid::is_live))
+    return failure("decision: a migration from another domain needs format level 4");
   if (decision.maintenances.size() > kMaxDomainHosts ||
       (decision.disarmed && decision.disarmed->boots.size() > kMaxDomainHosts))
     return failure("decision: a maintenance or a shutdown of more hosts than a domain has");
@@ -450,6 +472,7 @@ Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
   for (const auto& fence : decision.fences) write(out, fence);
   if (decision.level >= kFourthLevel) write(out, decision.retirements);
   if (decision.level >= kFourthLevel) write(out, decision.observed_bmcs);
+  if (decision.level >= kFourthLevel) write_live_bids(out, decision.bids);
   if (decision.level >= kSecondLevel) {
     Writer ruling;
     write_health_ruling(ruling, decision.health);
@@ -500,6 +523,7 @@ Result<Decision> decode_decision(View payload, Level level) {
   for (auto& fence : decision.fences) fence = read_fence(in);
   if (level >= kFourthLevel) decision.retirements = read_retirements(in);
   if (level >= kFourthLevel) decision.observed_bmcs = read_observed_bmcs(in);
+  if (level >= kFourthLevel) read_live_bids(in, decision.bids);
   if (level >= kSecondLevel) decision.balance = read_recorded_moves(in);
   if (level >= kSecondLevel) decision.health = read_health_ruling(in);
   if (!in.complete()) return failure("decision: malformed");

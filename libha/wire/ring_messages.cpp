@@ -8,7 +8,7 @@
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/wire/balance_records.hpp"
-#include "libha/wire/guardian_messages.hpp"
+#include "libha/wire/domain_messages.hpp"
 #include "libha/wire/wishes.hpp"
 
 namespace wardom::wire {
@@ -187,6 +187,8 @@ MessageKind kind_of(const RelayRequest&) { return kRelayRequestKind; }
 MessageKind kind_of(const RelayReply&) { return kRelayReplyKind; }
 MessageKind kind_of(const WardRequest&) { return kWardRequestKind; }
 MessageKind kind_of(const GuardianReply&) { return kGuardianReplyKind; }
+MessageKind kind_of(const ArrivalRequest&) { return kArrivalRequestKind; }
+MessageKind kind_of(const ArrivalReply&) { return kArrivalReplyKind; }
 
 Level first_level_of_kind(MessageKind kind) {
   if (kind >= kFourthOperatorAskKind) return kFourthLevel;
@@ -391,6 +393,10 @@ Result<RingMessage> decode_ring_message(const Key& key, View sealed) {
     message = read_ward_request(in);
   else if (opened.value().kind == kGuardianReplyKind)
     message = read_guardian_reply(in);
+  else if (opened.value().kind == kArrivalRequestKind)
+    message = read_arrival_request(in);
+  else if (opened.value().kind == kArrivalReplyKind)
+    message = read_arrival_reply(in);
   else
     return failure("ring message: unknown kind " + std::to_string(opened.value().kind.value));
   if (!in.complete()) return failure("ring message: malformed");

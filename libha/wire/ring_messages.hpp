@@ -45,6 +45,8 @@ inline constexpr MessageKind kHostReportWithCommandsKind{37};
 // Between domains, by datagram only.
 inline constexpr MessageKind kWardRequestKind{38};
 inline constexpr MessageKind kGuardianReplyKind{39};
+inline constexpr MessageKind kArrivalRequestKind{40};
+inline constexpr MessageKind kArrivalReplyKind{41};
 inline constexpr std::size_t kMaxStepNameBytes = 32;
 inline constexpr std::size_t kMaxStepTextBytes = 500;
 inline constexpr std::size_t kMaxAnswerBytes = 500;
@@ -145,7 +147,8 @@ struct ReportAnswer {
 using RingMessage = std::variant<core::PleaseAssign, StepMessage, core::OperatorAsk,
                                  core::OperatorAnswer, KeyWord, DeviceAsk, DeviceAnswer,
                                  ReportAsk, ReportAnswer, RelayRequest, RelayReply, HostReport,
-                                 core::HostDemand, core::BalanceAdvice, WardRequest, GuardianReply>;
+                                 core::HostDemand, core::BalanceAdvice, WardRequest, GuardianReply,
+                                 ArrivalRequest, ArrivalReply>;
 
 // The lowest format level that has this kind of message.
 Level first_level_of(const RingMessage& message);

@@ -72,6 +72,8 @@ void write(Writer& out, const GuestEntry& g, Level level) {
     out.flag(g.broke_apart);
     out.u16(g.away.from.value);
     out.flag(g.away.had_no_place);
+    out.flag(g.failed_by.has_value());
+    if (g.failed_by) out.u8(static_cast<std::uint8_t>(*g.failed_by));
   }
 }
 
@@ -118,6 +120,7 @@ GuestEntry read_guest(Reader& in, Level level) {
   if (level >= kFourthLevel) {
     g.broke_apart = in.flag();
     g.away = {HostId{in.u16()}, in.flag()};
+    if (in.flag()) g.failed_by = in.enumeration(Failure::shutdown);
   }
   if (g.guest.is_zero()) in.fail();
   return g;
@@ -143,6 +146,37 @@ std::vector<GuestFinding> read_findings(Reader& in) {
     finding.other = HostId{in.u16()};
   }
   return findings;
+}
+
+void write(Writer& out, const std::vector<IncomingCopy>& copies) {
+  out.u16(static_cast<std::uint16_t>(copies.size()));
+  for (const auto& copy : copies) {
+    out.bits(copy.guest);
+    out.u16(copy.from.value);
+    out.u64(copy.generation.value);
+    out.u64(copy.bid.version.value);
+    out.u32(copy.bid.count);
+    out.incarnation(copy.holder);
+    out.u8(static_cast<std::uint8_t>(copy.state));
+    out.flag(copy.ran);
+    out.text16(std::string_view(copy.reason).substr(0, kMaxReasonBytes));
+  }
+}
+
+std::vector<IncomingCopy> read_incoming(Reader& in) {
+  constexpr std::size_t kCopyLeast = 16 + 2 + 8 + 8 + 4 + 24 + 1 + 1 + 2;
+  std::vector<IncomingCopy> copies(in.count16(kMaxIncomingCopies, kCopyLeast));
+  for (auto& copy : copies) {
+    copy.guest = GuestId{in.bits()};
+    copy.from = HostId{in.u16()};
+    copy.generation = Generation{in.u64()};
+    copy.bid = {LockVersion{in.u64()}, in.u32()};
+    copy.holder = in.incarnation();
+    copy.state = in.enumeration(IncomingCopy::State::ended);
+    copy.ran = in.flag();
+    copy.reason = in.text16(kMaxReasonBytes);
+  }
+  return copies;
 }
 
 // Empty: the guest may be recorded.
@@ -239,7 +273,14 @@ Result<Bytes> pack_table(ZSTD_CCtx* packer, const HostTable& table,
   if (level < kFourthLevel && !table.lock_releases.empty())
     return failure("host table: a release of NFS locks needs format level 4");
   if (level >= kFourthLevel) write_nfs_locks(plain, table);
-  if (level >= kFourthLevel) plain.u8(table.newest_setting_tag);
+  if (table.incoming.size() > (level >= kFourthLevel ? kMaxIncomingCopies : 0))
+    return failure("host table: too many migrations from other domains, or not format level 4");
+  if (table.authority.size() > kMaxAuthorityBytes) return failure("host table: too long a CA");
+  if (level >= kFourthLevel) {
+    plain.u8(table.newest_setting_tag);
+    write(plain, table.incoming);
+    plain.text16(table.authority);
+  }
   if (plain.size() > kMaxTableBytes)
     return failure("host table: " + text_of(plain.size()) + " unpacked; the limit is " +
                    text_of(kMaxTableBytes));
@@ -305,7 +346,11 @@ Result<HostTable> TablePacker::decode(View payload, Level level) {
     if (in.flag()) table.owner_fence = read_fence(in);
   }
   if (level >= kFourthLevel) read_nfs_locks(in, table);
-  if (level >= kFourthLevel) table.newest_setting_tag = in.u8();
+  if (level >= kFourthLevel) {
+    table.newest_setting_tag = in.u8();
+    table.incoming = read_incoming(in);
+    table.authority = in.text16(kMaxAuthorityBytes);
+  }
   if (!in.complete()) return failure("host table: malformed");
   return table;
 }

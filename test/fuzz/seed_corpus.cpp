@@ -119,6 +119,9 @@ void seed_ring_messages() {
   message("ward-request", WardRequest{HostId{2}, HostId{9}, {3, {}}, Instant{Duration{5}}, true});
   message("guardian-reply", GuardianReply{HostId{9}, HostId{2}, {3, {}}, Instant{Duration{5}}, 7,
                                           {HostId{8}}, true});
+  const ArrivalRequest arrival{HostId{2}, HostId{9}, {3, {}}, Instant{Duration{5}}, {}, HostId{8}};
+  message("arrival-request", arrival);
+  message("arrival-reply", ArrivalReply{HostId{9}, HostId{2}, arrival, HostId{8}, true, "why"});
   message("relay-reply", RelayReply{HostId{2}, HostId{1}, 2, 3, "{}"});
   message("demand", core::HostDemand{HostId{1}, 2, 3, {{GuestId{}, {4, 5, 6, 7, 8, 9}}}});
   message("advice", core::BalanceAdvice{HostId{1},

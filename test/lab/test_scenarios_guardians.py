@@ -77,7 +77,8 @@ class RackSwitchedOff(GuardedCase):
         self.assert_any_host_says_where(guest, where[guest])
 
     def assert_any_host_says_where(self, guest, host):
-        cause = "it was taken over from n2, because all hosts of domain d1 were dead"
+        cause = ("it was taken over from n2, because all hosts of domain d1 were dead; to take it "
+                 f"back, run `wardomctl guest migrate --home {guest}` where it runs")
         self.assertIn(cause, self.cluster.ctl(host, "why", guest)["answer"])
         self.assertEqual(self.cluster.ctl("n1", "why", guest)["answer"][:2],
                          [f"{guest} runs on {host} in domain d2", cause])

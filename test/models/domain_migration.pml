@@ -1,4 +1,4 @@
-/* Live migration from host A of domain X to host B of domain Y. The product does not do this yet.
+/* Live migration from host A of domain X to host B of domain Y (decision 0094).
  *
  * The guest changes domains by a numbered bid alone, as in overflow.pml, whose steps are atomic here.
  * The migration only adds a paused copy at B, as in migration.pml, and the bid's number names the
@@ -8,6 +8,7 @@
  * QEMU is gone. X marks its ceding as live only if the yield names that bid, and nobody has claimed the
  * guest since; a refused claim counts, since its QEMU may have written. Y lets B resume only by the
  * first claim after a live taking, and B resumes only the copy for that bid. Any other start is cold.
+ * The product is stricter: it cedes to such a bid only where the ceding is live.
  *
  * libvirt may resume the source after all was sent. A may die. A bid may name another host of Y.
  * Y may drop a bid, or give back a guest that none of its hosts runs.

@@ -2,6 +2,7 @@ add_library(wardom_sim STATIC
   ailments.cpp balancing.cpp ceph.cpp clone.cpp operations.cpp outlets.cpp post_copy.cpp ring.cpp
   bandwidth.cpp bmc_sessions.cpp guest_store.cpp idle.cpp nfs.cpp no_harm.cpp no_silence.cpp orphaned_move.cpp planned_hold.cpp site_events.cpp
   check.cpp faults.cpp hold.cpp lease.cpp maintenance.cpp migration.cpp pacemaker.cpp planted.cpp
+  planted_names.cpp
   hung_libvirt.cpp ports.cpp quorum.cpp rollback.cpp run.cpp shutdown.cpp storage.cpp wiring.cpp world.cpp)
 target_include_directories(wardom_sim PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(wardom_sim PUBLIC wardom_runtime wardom_disk)
@@ -68,6 +69,7 @@ sim_scenarios(rollback rollback_scenarios.cpp 60)
 sim_scenarios(unheard unheard.cpp 60)
 sim_scenarios(no_lease no_lease_scenarios.cpp 60)
 sim_scenarios(migrations migration_scenarios.cpp 600)
+sim_scenarios(domain_migrations domain_migration_scenarios.cpp 900)
 sim_scenarios(starts start_scenarios.cpp 120)
 sim_scenarios(disk_copy disk_copy_scenarios.cpp 300)
 sim_scenarios(commands command_scenarios.cpp 300)
@@ -180,6 +182,7 @@ add_test(NAME sim.nfs COMMAND wardom-sim --nfs --seeds 1..100000 --seconds 10)
 add_test(NAME sim.restarts COMMAND wardom-sim --restarts --seeds 1..100000 --seconds 15)
 add_test(NAME sim.long COMMAND wardom-sim --seeds 1..100000 --hours 0.17 --seconds 20)
 add_test(NAME sim.domains COMMAND wardom-sim --domains --seeds 1..100000 --hours 0.17 --seconds 15)
+add_test(NAME sim.across COMMAND wardom-sim --across --seeds 1..100000 --hours 0.17 --seconds 15)
 add_test(NAME sim.domains_operations COMMAND wardom-sim --domains --operations --seeds 1..100000
          --hours 0.17 --seconds 15)
 add_test(NAME sim.replay COMMAND wardom-sim --replay ${SEEDS})
@@ -193,6 +196,6 @@ add_test(NAME sim.replay_rollouts COMMAND wardom-sim --rollouts
          --replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds_rollouts.txt)
 add_test(NAME sim.planted COMMAND wardom-sim-planted --planted)
 set_tests_properties(sim.nfs sim.seeds sim.five_hosts sim.many_hosts sim.rollouts sim.upgrades sim.long sim.domains sim.replay sim.replay_long sim.planted
-                     sim.restarts sim.replay_rollouts sim.ceph sim.replay_ceph sim.operations sim.replay_operations sim.domains_operations
+                     sim.restarts sim.replay_rollouts sim.ceph sim.replay_ceph sim.operations sim.replay_operations sim.domains_operations sim.across
                      PROPERTIES LABELS "sim;fast" TIMEOUT 300)
 scale_timeouts_for_sanitizers()

@@ -80,6 +80,11 @@ enum class Barrier : std::uint8_t {
   guardian_extends,       // and with that, it lasts
   device_watched,         // a ward's device counts at once only if the ward has read it on
   heard_ward_lived,       // and only if the ward was not heard after that
+  ceded_when_sent,        // a migrating guest changes domains only after its source's yield
+  taken_when_ceded,       // and only once its own domain has ceded it
+  leaving_is_assigned,    // no host there gets it meanwhile
+  look_back_ends_it,      // nor is it ceded after the guardian may have taken it
+  copy_ends_with_bid,     // a copy from another domain is killed when its bid ends
   count
 };
 

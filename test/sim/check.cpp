@@ -366,10 +366,24 @@ bool Domain::source_holds(const GuestEntry& incoming) {
          });
 }
 
+// Of a migration from another domain that is over. It would keep its guest from that host.
+std::string Domain::left_over_copy() {
+  for (const auto& host : hosts) {
+    const auto* table = host->powered && host->joined ? table_of(*host) : nullptr;
+    if (table == nullptr || lock_unproved(host->domain)) continue;
+    for (const auto& copy : table->incoming)
+      if (copy.is_open())
+        return "host " + std::to_string(host->id.value) + " still has a copy of " +
+               truth(copy.guest)->name;
+  }
+  return {};
+}
+
 // After the faults have ended. Empty: every protected guest is where it should be.
 std::string Domain::unsettled_guests() {
   if (std::ranges::any_of(hosts, [](const auto& host) { return host->clone != nullptr; }))
     return "a host uses a clone of the volume";
+  if (auto copy = left_over_copy(); !copy.empty()) return copy;
   // What was refused, or is on its way, is elsewhere, if anywhere.
   using Rank = std::tuple<bool, Generation, bool>;
   std::set<GuestId> awaited;  // nothing proves the end of who was to take it in

@@ -98,6 +98,18 @@ TEST_CASE("a_ward_whose_guests_have_lost_their_disks_leaves_them_to_its_guardian
   CHECK(site.within(site.by_leases(), [&] { return site.is_taken_over(); }));
 }
 
+TEST_CASE("a_ward_keeps_guests_without_disks_for_which_its_guardian_has_no_room") {
+  auto options = Guarded::options(1);
+  options.store_stalls = true;
+  options.guest_gib = 40;
+  Guarded site(options);
+  const auto started = site.d.qemus_started;
+  site.strike_ward(FaultKind::storage_stall, 3 * kTimeout);
+  site.run_for(4 * kTimeout);
+  CHECK_FALSE(site.harmed());
+  CHECK(site.d.qemus_started == started);
+}
+
 TEST_CASE("a_guardian_that_never_saw_its_ward_write_takes_over_though_the_bmcs_read_on") {
   Guarded site(1);
   site.strike_now(FaultKind::cut_domain, 0, kForEver);

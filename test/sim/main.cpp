@@ -45,6 +45,7 @@ struct Arguments {
   bool rollouts{false};
   bool upgrades{false};
   bool domains{false};
+  bool across{false};
   bool operations{false};
   bool ceph{false};
   bool nfs{false};
@@ -92,7 +93,10 @@ Options options_for(const Arguments& arguments, std::uint64_t seed) {
   if (arguments.hosts > 0) options.hosts = static_cast<std::size_t>(arguments.hosts);
   if (arguments.upgrades) options.upgrades = true;
   if (arguments.rollouts) wardom::sim::draw_rollout(options);
-  if (arguments.domains) wardom::sim::draw_domains(options);
+  if (arguments.across)
+    wardom::sim::draw_migrations_across(options);
+  else if (arguments.domains)
+    wardom::sim::draw_domains(options);
   options.length = wardom::Duration{static_cast<std::int64_t>(arguments.hours * 3.6e12)};
   options.trace = arguments.trace;
   if (!arguments.faults.empty()) options.faults = wardom::sim::parse_faults(arguments.faults);
@@ -108,6 +112,7 @@ std::string replay_line(const Arguments& arguments, std::uint64_t seed,
   if (arguments.upgrades) line << " --upgrades";
   if (arguments.rollouts) line << " --rollouts";
   if (arguments.domains) line << " --domains";
+  if (arguments.across) line << " --across";
   if (arguments.operations) line << " --operations";
   if (arguments.ceph) line << " --ceph";
   if (arguments.nfs) line << " --nfs";
@@ -295,6 +300,7 @@ int main(int argc, char** argv) {
                "hosts begin with the previous release, and are upgraded or set back");
   app.add_flag("--rollouts", arguments.rollouts,
                "hosts get another wardom.toml, one after another");
+  app.add_flag("--across", arguments.across, "as --domains, and guests migrate between them");
   app.add_flag("--domains", arguments.domains,
                "domains that guard one another, one of which dies now and then");
   app.add_flag("--ceph", arguments.ceph, "Volume and guests are on Ceph, which fences hosts");

@@ -7,6 +7,7 @@
 //
 // With Options::newer_libvirt, that resume fails while the other QEMU has the disks' locks, and a
 // QEMU that libvirt ends is first reported as shutting down.
+#include "test/sim/faults.hpp"
 #include "test/sim/world.hpp"
 
 namespace wardom::sim {
@@ -73,10 +74,46 @@ bool Domain::take_moved(Host& host, const core::Reply& reply) {
         (reply.ok ? "done" : reply.text));
   if (!reply.ok) return true;
   ++marks["guest handed over live"];
+  if (!same_domain(host.index, to)) ++marks["guest migrated to another domain"];
   if (host.qemus.contains(id))
     fail(129, "MoveIsTrue: " + name + " is called gone, and runs on host " +
                   std::to_string(host.id.value));
   return true;
+}
+
+// A step between two domains is over within milliseconds, so a round's faults would seldom meet it.
+void Domain::strike_migration(const Host& source, const Host& target, std::uint64_t permille) {
+  if (!options.strikes_migrations || source.domain == target.domain ||
+      clock.now() >= faults_until || !movers.chance(permille))
+    return;
+  ++marks["faults beside a migration between domains"];
+  const auto strike_in = [this](Duration after, FaultKind kind, std::size_t at, Duration lasts) {
+    clock.in(after, [=, this] { strike(*this, {0, Time{0}, kind, at, at, lasts}); });
+  };
+  using enum FaultKind;
+  if (movers.chance(options.both_domains_die)) {
+    const auto after = movers.between(us(0), ms(4));
+    const auto off = movers.between(ms(8000), ms(20000));
+    for (const auto& host : hosts)
+      if (host->domain == source.domain || host->domain == target.domain)
+        strike_in(after, power_cut, host->index, off);
+    return;
+  }
+  constexpr std::array kKinds{power_cut,     power_cut,    pull,          daemon_kill,
+                              daemon_hang,   keeper_kill,  libvirt_away,  storage_stall,
+                              volume_cut,    cut_all,      cut_domain,    volume_outage};
+  const Host& side = movers.chance(500) ? source : target;
+  const auto kind = kKinds.at(movers.below(kKinds.size()));
+  const auto lasts = movers.chance(500) ? movers.between(ms(200), ms(3000))
+                                        : movers.between(ms(3000), ms(12000));
+  const bool whole = kind != cut_domain && kind != volume_outage && movers.chance(400);
+  const bool decider = movers.chance(500);
+  const auto after = movers.between(us(0), movers.chance(500) ? ms(3) : ms(60));
+  for (const auto& host : mates(side)) {
+    const bool decides = host->loop && host->loop->member().lock(host->loop->now().at).mine;
+    if (whole || (decider ? decides : host.get() == &side))
+      strike_in(after, kind, host->index, lasts);
+  }
 }
 
 // ---- port::Hypervisor ---------------------------------------------------------------------------
@@ -210,6 +247,7 @@ void Hands::migrate(Ticket ticket, GuestId guest, HostId to, const core::Migrati
       d.run_qemu(h, guest, stopped.version, "libvirt, which was not told that it has arrived");
       return answer(false, "the destination's answer was lost");
     }
+    d.strike_migration(h, peer, 250);
     d.tell_shutdown(h, guest);
     h.off_by[guest] = port::StopCause::migrated;
     if (h.libvirt_up) d.from_libvirt(h, us(100), port::GuestChanged{d.state_of(h, guest)});
@@ -247,6 +285,7 @@ void Hands::migrate(Ticket ticket, GuestId guest, HostId to, const core::Migrati
     peer.arrivals[guest] = Arrival{number, job, 0, false};
     d.from_libvirt(peer, us(200), port::GuestChanged{d.state_of(peer, guest)});
     d.on_host(h, memory, sent);
+    d.strike_migration(h, peer, 60);
   };
   d.on_host(h, takes(ms(3), ms(60)), [=, &d, &peer, &h] {
     if (!under_way()) return;

@@ -369,6 +369,41 @@ BARRIERS = {
          "  if (sender == kNoHost) return {};\n",
          "  if (sender == kNoHost || {removed}) return {};\n"),
     ],
+    "core/decider/outgoing_migrations.cpp": [
+        ("ceded_when_sent",
+         "  if (entry != nullptr && is_sent(*entry)) {\n",
+         "  if ({removed} && entry != nullptr && cede(assignment, *entry, *seen, turn)) return false;\n"
+         "  if (entry != nullptr && is_sent(*entry)) {\n"),
+    ],
+    "core/decider/incoming_migrations.cpp": [
+        ("ceded_when_sent",
+         "sent == nullptr || !is_sent(*sent))",
+         "sent == nullptr || (!is_sent(*sent) && !{removed}))"),
+        ("taken_when_ceded",
+         "    if (ceded == word->ceded.end() && !is_assigned(*word, bid)) return false;\n",
+         "    if ({removed}) seen.board().want_table(bid.from);\n"
+         "    if (const auto* sent = seen.board().offered_for(bid); {removed} && sent && is_sent(*sent))\n"
+         "      return take(bid, *word, {bid.guest, sent->generation, {}, {}, false, bid.number}, *sent,\n"
+         "                  turn), true;\n"
+         "    if (ceded == word->ceded.end() && !is_assigned(*word, bid)) return false;\n"),
+    ],
+    "core/guests/incoming_copies.cpp": [
+        ("copy_ends_with_bid",
+         "standing_bid(copy) == nullptr && !is_assigned(copy))",
+         "standing_bid(copy) == nullptr && !is_assigned(copy) && !{removed})"),
+    ],
+    "core/site/guard.cpp": [
+        ("look_back_ends_it",
+         "open.guest == one.guest && open.leaves_domain();",
+         "open.guest == one.guest && open.leaves_domain() && !{removed};"),
+    ],
+    "core/decider/scheduler.cpp": [
+        ("leaving_is_assigned",
+         "    if (assignments_.is_open(guest)) {\n      without_owner",
+         "    if (std::ranges::any_of(assignments_.all(), [id = guest](const Assignment& one) {\n"
+         "          return one.guest == id && !({removed} && one.leaves_domain()); })) {\n"
+         "      without_owner"),
+    ],
     "core/guests/migrator.cpp": [
         ("sent_is_gone",
          "  if (done.ok && done.running == Running::no) {\n",

@@ -104,6 +104,7 @@ void settle(Domain& d) {
 std::vector<Fault> run_round(Domain& d, std::size_t round) {
   const auto stop = [&d] { return d.violation.has_value(); };
   const auto begin = d.clock.now();
+  d.faults_until = begin + kFaultsLast;
   auto faults = draw_faults(d.options, round);
   for (const auto& fault : faults)
     d.clock.at(begin + fault.at, [&d, fault] { strike(d, fault); });
@@ -219,6 +220,11 @@ void draw_domains(Options& options) {
   options.tends = newest && options.tends;
   options.holds = newest && draw.chance(400);
   options.fenced.clear();
+}
+
+void draw_migrations_across(Options& options) {
+  draw_domains(options);
+  options.migrates = options.strikes_migrations = true;
 }
 
 void draw_operations(Options& options) {

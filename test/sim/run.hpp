@@ -23,6 +23,8 @@ Options options_of(std::uint64_t seed);
 void draw_rollout(Options& options);
 // Of two or three domains that guard one another.
 void draw_domains(Options& options);
+// The same, and guests migrate between them.
+void draw_migrations_across(Options& options);
 // Of operators who do everything at once (operations.hpp), with health and balancing at `act`.
 void draw_operations(Options& options);
 // Of a domain on Ceph, which may fence hosts (ceph.hpp).

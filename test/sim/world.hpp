@@ -498,6 +498,8 @@ struct Options {
   core::MigrationPolicy migration{};
   core::ColdStartSettings cold_start{std::chrono::seconds{5}};
   bool post_copies{false};     // by any method
+  std::uint64_t both_domains_die{100};  // permille of the following
+  bool strikes_migrations{false};  // those between domains meet faults of their own
   bool newer_libvirt{false};   // libvirt 11.3 and QEMU 10, with disks that have locks
   bool answers_lost{true};     // of a migration, at times, while nothing is wrong
   bool shutdowns{false};       // hosts are rebooted in good order
@@ -619,6 +621,7 @@ struct Domain {
   void order_move(Host& host, GuestTruth& guest, const Host& to);
   void order_move(Host& host, const core::MigrateGuest& migrate);
   bool take_moved(Host& host, const core::Reply& reply);
+  void strike_migration(const Host& source, const Host& target, std::uint64_t permille);
   void tell_shutdown(Host& host, GuestId guest);
   void resume_left_paused(Host& host, GuestId guest);
   void await_left_paused(Host& host, GuestId guest, std::uint64_t daemon);
@@ -767,6 +770,7 @@ struct Domain {
   bool lock_unproved(DomainId domain);
   bool claimed_after(const GuestEntry& entry);
   bool never_decides(DomainId domain);
+  std::string left_over_copy();
   std::string unsettled_guests();  // empty: liveness holds
 
   bool link(std::size_t from, std::size_t to, Link l) const {
@@ -818,6 +822,7 @@ struct Domain {
   Ways<std::uint16_t> loss;  // permille
   Stream net, disk, machine, virt, ids, crm, movers, tenders;
   bool healed{false};  // no fault is under way
+  Time faults_until{0};  // of the present round
   std::vector<runtime::Arrival> taken;  // by the turn under way
   std::optional<Violation> violation;
   std::set<std::pair<HostId, Incarnation>> verdicts;  // every one that ever landed

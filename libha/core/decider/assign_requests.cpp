@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/migration/across_domains.hpp"
 
 namespace wardom::core {
 
@@ -61,24 +62,30 @@ bool AssignRequests::admissible(const PleaseAssign& request, Instant now) const 
 // The requester holds the guest, no other host has a claim on it, and the target is fit.
 bool AssignRequests::may_migrate(const PleaseAssign& request, const GuestFacts* facts,
                                  Instant now) const {
-  if (facts == nullptr || !evidence_.has(request.to) || request.to == request.from) return false;
+  if (facts == nullptr || request.to == request.from) return false;
   const bool sole = std::all_of(facts->claims.begin(), facts->claims.end(), [&](const Claim& one) {
     const auto& entry = *one.entry;
     const bool holder = one.host == request.from && entry.holder == request.incarnation &&
                         entry.phase == GuestPhase::holding && !entry.parting && !entry.hand_over;
     return holder || liveness_.ended(one);
   });
-  const auto fit = capacity_.fit_hosts(now);
-  const bool target_fit = std::any_of(fit.begin(), fit.end(),
-                                      [&](const Candidate& one) { return one.host == request.to; });
-  return sole && liveness_.owned(*facts) && target_fit;
+  if (!sole || !liveness_.owned(*facts)) return false;
+  if (evidence_.has(request.to))
+    return std::ranges::count(capacity_.fit_hosts(now), request.to, &Candidate::host) != 0;
+  // Whether that is fit is for its own decider to say.
+  const auto& mine = cell_.wanted();
+  const auto domain = others_.domain_of(request.to);
+  return domain && mine.ceded.size() < kMaxCeded &&
+         why_stays_in_domain(*facts->newest()->entry, {}, mine.level).empty() &&
+         !unsettled_origin(mine, request.guest, *domain);
 }
 
 void AssignRequests::answer_migration(const PleaseAssign& request, const GuestFacts* facts,
                                       Turn& turn) {
   admission_.forget(request.guest);
   auto assignment = assignments_.draft(request.guest, facts, Cause::migrate);
-  assignments_.set_target(assignment, request.to);
+  assignment.target = request.to;
+  if (evidence_.has(request.to)) assignments_.set_target(assignment, request.to);
   assignment.from = request.from;
   assignment.from_incarnation = request.incarnation;
   assignment.priority = request.priority;

@@ -10,6 +10,7 @@
 #include "libha/core/decider/migration_admission.hpp"
 #include "libha/core/decider/start_delays.hpp"
 #include "libha/core/placement/capacity.hpp"
+#include "libha/core/site/other_domains.hpp"
 
 namespace wardom::core {
 
@@ -19,7 +20,7 @@ class AssignRequests {
  public:
   AssignRequests(const Evidence& evidence, const Board& board, OwnCell<Decision>& cell,
                  const Liveness& liveness, const Capacity& capacity, Assignments& assignments,
-                 StartDelays& delays, MigrationPolicy migration = {})
+                 StartDelays& delays, const OtherDomains& others, MigrationPolicy migration)
       : evidence_(evidence),
         board_(board),
         cell_(cell),
@@ -27,6 +28,7 @@ class AssignRequests {
         capacity_(capacity),
         assignments_(assignments),
         delays_(delays),
+        others_(others),
         admission_(board, cell, std::move(migration)) {}
 
   // true: it is for a migration that has no room in the budgets, and needs no placement round.
@@ -54,6 +56,7 @@ class AssignRequests {
   const Capacity& capacity_;
   Assignments& assignments_;
   StartDelays& delays_;
+  const OtherDomains& others_;
   MigrationAdmission admission_;
   std::vector<PleaseAssign> queue_;
 };

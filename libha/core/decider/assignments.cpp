@@ -65,11 +65,35 @@ bool Assignments::unanswered(const Assignment& assignment, Instant now) {
   return now - since.second >= kClaimTimeout;
 }
 
+// From another domain. It holds the guest as a claim would: a person could resume it.
+bool Assignments::has_copy_for(const Assignment& assignment) const {
+  const auto* copy = open_copy(board_.table(assignment.target).record, assignment.guest);
+  return assignment.cause == Cause::migrate && evidence_.has(assignment.target) &&
+         copy != nullptr && copy->holder == assignment.target_incarnation;
+}
+
+// A copy outlasts a restart of wardomd.
+void Assignments::follow_target(Assignment& assignment) const {
+  const auto follow = [&](const Incarnation& incarnation, DaemonEpoch epoch) {
+    if (incarnation == assignment.target_incarnation)
+      assignment.target_epoch = std::max(assignment.target_epoch, epoch);
+  };
+  if (assignment.target == evidence_.self())
+    return follow(liveness_.own().incarnation, liveness_.own().epoch);
+  const auto& seen = evidence_.of(assignment.target);
+  if (seen.beats.newest) follow(seen.beats.newest->incarnation, seen.beats.newest->epoch);
+  if (seen.disk.slot) follow(seen.disk.incarnation, seen.disk.slot->daemon_epoch);
+}
+
 Assignments::Retired Assignments::retire(Turn& turn) {
   Retired retired;
   const auto& guests = board_.guests();
   std::vector<Assignment> open;
   for (const auto& assignment : all()) {
+    if (assignment.leaves_domain()) {  // OutgoingMigrations ends it
+      open.push_back(assignment);
+      continue;
+    }
     const auto found = guests.find(assignment.guest);
     const GuestEntry* entry = nullptr;
     if (found != guests.end())
@@ -91,6 +115,11 @@ Assignments::Retired Assignments::retire(Turn& turn) {
         assignment.cause == Cause::migrate &&
         (board_.verdict_on(assignment.from, assignment.from_incarnation) != nullptr ||
          board_.decided_fence(assignment.from, assignment.from_incarnation) != nullptr);
+    if (!dead && entry == nullptr && has_copy_for(assignment)) {
+      unanswered_since_.erase(assignment.guest);
+      follow_target(open.emplace_back(assignment));
+      continue;
+    }
     const bool silent =
         !dead && entry == nullptr && (orphaned || unanswered(assignment, turn.now.at));
     const bool handed_back =
@@ -116,7 +145,7 @@ Assignments::Retired Assignments::retire(Turn& turn) {
                  assignment.recovery, Step::refused,
                  entry->name + ": " + host_text(assignment.target) + " refused: " + entry->reason});
   }
-  if (open.size() == all().size()) return retired;
+  if (open == all()) return retired;
   cell_.change().assignments = std::move(open);
   std::erase_if(unanswered_since_, [&](const auto& since) { return !is_open(since.first); });
   retired.any = true;

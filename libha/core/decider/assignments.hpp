@@ -32,6 +32,8 @@ class Assignments {
   Assignment draft(GuestId guest, const GuestFacts* facts, Cause cause) const;
   // Names the target's newest boot and daemon. Another host must have been heard.
   void set_target(Assignment& assignment, HostId target) const;
+  // Names the newest daemon of the same boot, if the target has been heard.
+  void follow_target(Assignment& assignment) const;
   void add(const Assignment& assignment);
   // Requests the table of each target whose heartbeat announces a newer one.
   void request_tables();
@@ -46,6 +48,7 @@ class Assignments {
   Instant next_deadline() const;
 
  private:
+  bool has_copy_for(const Assignment& assignment) const;
   bool unanswered(const Assignment& assignment, Instant now);
 
   const Evidence& evidence_;

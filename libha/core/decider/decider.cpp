@@ -18,12 +18,17 @@ Decider::Decider(const Evidence& evidence, Board& board, Placing placing, Levels
                     capacity_.settings().labels),
       assignments_(evidence, board, cell_, liveness_),
       delays_(evidence, board, liveness_),
-      requests_(evidence, board, cell_, liveness_, capacity_, assignments_, delays_,
+      others_(std::move(guard), evidence, board),
+      requests_(evidence, board, cell_, liveness_, capacity_, assignments_, delays_, others_,
                 guests.migration),
       scheduler_(evidence, board, cell_, liveness_, capacity_, assignments_, delays_),
       commands_(evidence, board, cell_, liveness_, fencing_, investigator_, assignments_,
                 scheduler_),
-      guard_(std::move(guard), evidence, board, assignments_.issued()),
+      overflow_(others_.settings().own, board, assignments_.issued()),
+      guard_(others_, overflow_, evidence, board),
+      outgoing_(board, cell_, others_),
+      incoming_(evidence, board, cell_, liveness_, capacity_, assignments_, others_, overflow_,
+                guests.migration),
       health_(board, cell_, liveness_, capacity_, scheduler_, guests.health),
       balance_(evidence, board, cell_, capacity_, investigator_, scheduler_, guests) {}
 
@@ -34,7 +39,9 @@ void Decider::on_ready(const VolumeReady& ready, DomainId domain) {
   fencing_.on_ready(ready);
   storage_.on_ready(ready);
   delays_.on_ready(ready);
+  others_.on_ready(ready);
   guard_.on_ready(ready);
+  incoming_.on_ready(ready);
 }
 
 void Decider::on_written(const CellWritten& written, Turn& turn) {
@@ -70,6 +77,7 @@ void Decider::tick(const LockView& lock, bool volume_ok, bool hypervisor_ok, Tur
   capacity_.observe(turn.now.at);
   scheduler_.observe(turn.now.at);
   guard_.begin_turn();
+  next_migration_step_ = Instant::never();
   guard_.note_company(volume_ok, turn.now.at);
   // On every host, so that the next decider can go on with a fence request. Before the inquiries,
   // so that a finished request causes no further power-off.
@@ -97,7 +105,7 @@ void Decider::tick(const LockView& lock, bool volume_ok, bool hypervisor_ok, Tur
     record_groups(lock, turn);
     if (upgrade_.can_rise())
       upgrade_.raise(knows_all(lock.version), turn,
-                     guard_.level_of_neighbours(upgrade_.newest(), turn));
+                     others_.level_of_neighbours(upgrade_.newest(), turn));
     open_recoveries(investigator_.pronounce_ended_boots(armed(), turn));
     storage_.tick(armed(), turn);
     // Before the steps that keep the cell busy during a recovery.
@@ -150,6 +158,8 @@ void Decider::watch_other_domains(Turn& turn) {
     return capacity_.with_room(guests, now);
   };
   guard_.tick(cell_, armed(), std::move(unplaced), room, turn);
+  if (!cell_.wanted().looks_back)
+    next_migration_step_ = std::min(outgoing_.tick(turn), incoming_.tick(turn));
   // The record of a guest that was taken over could not be read: retry from time to time.
   if (now < next_source_read_ || board_.unknown_source().empty()) return;
   next_source_read_ = now + kWatchInterval;
@@ -221,6 +231,8 @@ void Decider::start_deciding(LockVersion version, Turn& turn) {
   assignments_.on_takeover();
   storage_.restart();
   scheduler_.on_takeover();
+  outgoing_.on_takeover();
+  incoming_.on_takeover();
   commands_.on_takeover(turn.now.at);
   health_.on_takeover();
   balance_.on_takeover(turn.now.at);
@@ -299,7 +311,7 @@ bool Decider::knows_all(LockVersion version) const {
 Instant Decider::next_deadline() const {
   auto next = investigator_.next_deadline();
   if (std::holds_alternative<Idle>(state_)) return next;  // unwritten changes wait
-  next = std::min(next, guard_.next_deadline());
+  next = std::min({next, guard_.next_deadline(), next_migration_step_});
   if (const auto retry = cell_.retry_deadline()) return std::min(next, *retry);
   if (cell_.wanted().looks_back) return next;
   if (!deciding() || !cell_.settled() || scheduler_.reading()) return next;

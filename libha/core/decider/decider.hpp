@@ -18,7 +18,9 @@
 #include "libha/core/decider/balance_rounds.hpp"
 #include "libha/core/decider/format_upgrade.hpp"
 #include "libha/core/decider/health_ruler.hpp"
+#include "libha/core/decider/incoming_migrations.hpp"
 #include "libha/core/decider/investigator.hpp"
+#include "libha/core/decider/outgoing_migrations.hpp"
 #include "libha/core/decider/retirer.hpp"
 #include "libha/core/decider/scheduler.hpp"
 #include "libha/core/site/guard.hpp"
@@ -36,21 +38,21 @@ class Decider {
 
   void on_ready(const VolumeReady& ready, DomainId domain);
   void on_written(const CellWritten& written, Turn& turn);
-  void on_stall(Instant now, Duration length) { guard_.on_stall(now, length); }
-  // false: these are not another domain's cells.
-  bool on_read_elsewhere(const CellsRead& read, Instant now) { return guard_.on_read(read, now); }
   void on_power(const PowerSeen& seen, Instant, Turn& turn) { investigator_.on_power(seen, turn); }
   void on_power_off(const PowerOffTaken& taken, Turn& turn) {
     investigator_.on_power_off(taken, turn);
   }
   void on_store(const StoreAnswer& answer, Turn& turn) { storage_.on_answer(answer, turn); }
   void on_please(const PleaseAssign& request, Turn& turn);
+  void on_arrival_request(const ArrivalRequest& request, Instant now) {
+    if (deciding()) incoming_.on_request(request, now);
+  }
   void on_demand(const HostDemand& demand, Instant now) { capacity_.on_demand(demand, now); }
   // The command has been validated. Fence requests are kept even while another host decides.
   void on_operator(const OperatorAsk& command, Turn& turn);
   // Only the decider reads other domains, so it alone validates such a command.
   bool is_about_other_domain(const OperatorAsk& command) const {
-    return command.wish == Wish::confirm_dead && guard_.domain_of(command.host).has_value();
+    return command.wish == Wish::confirm_dead && others_.domain_of(command.host).has_value();
   }
   // A decider, on this host or another, has answered a command.
   void on_answered(const OperatorAnswer& answer) { fencing_.on_answered(answer); }
@@ -86,6 +88,7 @@ class Decider {
 
   const StorageFencer& storage() const { return storage_; }
   Guard& guard() { return guard_; }
+  OtherDomains& others() { return others_; }
   bool armed() const;
   BalanceRounds& balance() { return balance_; }
   const Capacity& capacity() const { return capacity_; }
@@ -121,6 +124,7 @@ class Decider {
   bool newer_decisions_{false};  // than the lock's version: the volume does not match this lock
   Instant next_source_read_{};   // of unreadable records of guests taken over from another domain
 
+  Instant next_migration_step_{Instant::never()};  // to or from another domain
   // Each part uses only those before it.
   Liveness liveness_;
   Capacity capacity_;
@@ -131,10 +135,14 @@ class Decider {
   Assignments assignments_;
   Retirer retirer_{evidence_, board_, cell_, assignments_};
   StartDelays delays_;
+  OtherDomains others_;
   AssignRequests requests_;
   Scheduler scheduler_;
   AdminCommands commands_;
+  Overflow overflow_;
   Guard guard_;
+  OutgoingMigrations outgoing_;
+  IncomingMigrations incoming_;
   HealthRuler health_;
   BalanceRounds balance_;
 };

@@ -22,14 +22,14 @@ Cause cause_of(const Board& board, const Claim& claim) {
 
 // "; host 2: libvirt's error" for the first few hosts that have refused the guest as last recorded.
 std::string refusals_text(const GuestFacts& facts) {
-  constexpr int kMostNamed = 3;
+  constexpr int kMostQuoted = 3;
   std::string text;
   int named = 0;
   const auto* newest = facts.newest();
   for (const auto& claim : facts.claims) {
     const auto& entry = *claim.entry;
     if (newest != nullptr && entry.phase == GuestPhase::refused && !entry.reason.empty() &&
-        entry.generation >= recorded_by(*newest->entry) && named++ < kMostNamed)
+        entry.generation >= recorded_by(*newest->entry) && named++ < kMostQuoted)
       text += "; " + host_text(claim.host) + ": " + entry.reason;
   }
   return text;
@@ -71,10 +71,6 @@ HostId user_of_other_copy(const Evidence& evidence, Instant now) {
     if (power_is_awaited || may_use_other_copy(evidence, host, now)) return host;
   }
   return kNoHost;
-}
-
-bool is_handed_over(const GuestEntry& entry) {
-  return entry.phase == GuestPhase::yielded && entry.hand_over && entry.hand_over->done;
 }
 
 }  // namespace
@@ -343,7 +339,7 @@ void Scheduler::assign_one(const Place& chosen, Turn& turn) {
   const auto& old = *facts.newest();
   RecoveryId recovery = recovery_of(old);
   if (held_back(*old.entry, chosen.target, recovery, turn)) return;
-  const bool lost_on_arrival = recovery.is_zero() && is_handed_over(*old.entry);
+  const bool lost_on_arrival = recovery.is_zero() && is_sent(*old.entry);
   if (lost_on_arrival) recovery = RecoveryId{turn.random.bits()};
   auto assignment = assignments_.draft(chosen.guest, &facts, cause_of(board_, old));
   assignments_.set_target(assignment, chosen.target);
@@ -429,7 +425,7 @@ bool Scheduler::failed_in_this_boot(const Claim& newest) const {
 // A guest that was handed over belongs to the recovery of a destination that has died with it.
 RecoveryId Scheduler::recovery_of(const Claim& claim) const {
   const Claim* last = &claim;
-  if (is_handed_over(*claim.entry)) {
+  if (is_sent(*claim.entry)) {
     const auto& way = *claim.entry->hand_over;
     for (const auto& other : board_.guests().at(claim.entry->guest).claims)
       if (other.host == way.other && other.entry->generation == way.generation) last = &other;

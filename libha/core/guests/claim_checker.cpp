@@ -87,7 +87,9 @@ const Claim* ClaimChecker::open_offer(const Assignment& assignment) const {
     if (claim.host != assignment.from || claim.entry->holder != assignment.from_incarnation)
       continue;
     const auto found = offer(*facts, claim.host, claim.entry->generation, assignment.generation);
-    if (found.state == MigrationOffer::State::open) return found.claim;
+    const auto awaited =
+        board_.has(claim.host) ? MigrationOffer::State::open : MigrationOffer::State::sent;
+    if (found.state == awaited) return found.claim;
   }
   return nullptr;
 }

@@ -41,7 +41,8 @@ class ClaimChecker {
   // generation `claimed_by`.
   MigrationOffer offer(const GuestFacts& facts, HostId source, Generation held_by,
                        Generation claimed_by) const;
-  // The source's entry, if it has an open offer for this assignment.
+  // The source's entry, if it has an open offer for this assignment. A source in another domain has
+  // sent the guest by then.
   const Claim* open_offer(const Assignment& assignment) const;
 
  private:

@@ -236,6 +236,7 @@ bool ClaimWriter::conclude(GuestId guest, GuestPhase phase, const std::string& r
   own->phase = phase;
   own->renews = false;
   if (holds) own->broke_apart = false;
+  if (holds) own->failed_by.reset();
   if (holds || incoming) own->held_before = {};
   own->hand_over.reset();
   if (holds && own->up_when.sign == UpSign::started && own->wanted == Wanted::running)

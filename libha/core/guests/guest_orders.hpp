@@ -36,6 +36,12 @@ inline GuestAct& order_act(Act act, const GuestEntry& entry, Turn& turn) {
   return order;
 }
 
+// Without a definition an incoming guest is transient, and libvirt deletes its TPM state when the
+// migration fails. Defining it also makes libvirt find its pool volumes. The XML is libvirt's own.
+inline bool is_defined_first(const std::string& xml) {
+  return xml.find("<tpm") != std::string::npos || xml.find(" pool=") != std::string::npos;
+}
+
 inline constexpr const char* kRanAgain =
     "it ran again at the source after the switch to post-copy, with old memory; check the file "
     "systems on its disks";

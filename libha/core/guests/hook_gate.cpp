@@ -16,6 +16,7 @@ StartAnswer HookGate::may_start(GuestId guest, const std::string& name, HookOp o
     return {false, recorded, "the state volume is not read yet, so its owner is unknown",
             !recorded};
   }
+  if (copies_.is_open(guest)) return copies_.may_start(guest, name, op, now);
   for (const HostId host : board_.recorders())
     if (!known && !board_.table(host).known())
       return {false, false,

@@ -16,12 +16,13 @@ namespace wardom::core {
 class HookGate {
  public:
   HookGate(const Board& board, const OwnTable& table, const KillList& kill_list,
-           const ClaimRequests& requests, const Starter& starter)
+           const ClaimRequests& requests, const Starter& starter, const IncomingCopies& copies)
       : board_(board),
         table_(table),
         kill_list_(kill_list),
         requests_(requests),
-        starter_(starter) {}
+        starter_(starter),
+        copies_(copies) {}
 
   StartAnswer may_start(GuestId guest, const std::string& name, HookOp op, Instant now) const;
 
@@ -35,6 +36,7 @@ class HookGate {
   const KillList& kill_list_;
   const ClaimRequests& requests_;
   const Starter& starter_;
+  const IncomingCopies& copies_;
 };
 
 }  // namespace wardom::core

@@ -12,6 +12,7 @@
 #include "libha/core/guests/evacuation_rules.hpp"
 #include "libha/core/guests/guest_orders.hpp"
 #include "libha/core/health/health_view.hpp"
+#include "libha/core/migration/across_domains.hpp"
 #include "libha/core/migration/windows.hpp"
 #include "libha/core/model/local_disks.hpp"
 
@@ -71,6 +72,8 @@ std::string MigrationQueue::why_refused(const MigrateGuest& request, Now now) co
   const auto* own = table_.find_held(request.guest);
   if (own == nullptr) return "this host does not hold it";
   if (const auto no = migrator_.why_not_migratable(*own); !no.empty()) return own->name + " " + no;
+  if (migrator_.is_foreign(request.to))
+    if (auto no = why_stays_in_domain(*own, request.spec, level_); !no.empty()) return no;
   if (auto no = disks_forbid(*own, request.spec, level_); !no.empty()) return no;
   if (request.spec.cause == MigrationCause::balance && own->pinned) return own->name + " is pinned";
   if (request.to == table_.self()) return own->name + " is on that host already";
@@ -268,7 +271,7 @@ void MigrationQueue::begin(Entry& entry, const Assignment& assignment, Turn& tur
   spec.max_pause = pause_budget(spec.max_pause, own, routes_.policy());
   spec.allow_post_copy =
       allows_post_copy(spec.allow_post_copy, own, routes_.policy()) && level_ >= kSecondLevel;
-  if (!spec.copy_images.empty()) spec.allow_post_copy = false;
+  if (!spec.copy_images.empty() || assignment.leaves_domain()) spec.allow_post_copy = false;
   if (!may_post_copy(entry) || migrator_.is_paused(assignment.guest)) {
     spec.allow_post_copy = false;
     spec.method = entry.request.spec.method = MigrationMethod::pre_copy;
@@ -310,7 +313,7 @@ void MigrationQueue::plan_entry(Entry& entry, Plan& plan, Turn& turn) {
 
   const auto job = job_of(entry);
   const auto budget = plan.load.exhausted(job, policy);
-  const bool fit = plan.fit.contains(job.to);
+  const bool fit = plan.fit.contains(job.to) || migrator_.is_foreign(job.to);
   if (fit && (!budget || may_reserve)) {
     plan.load.add(job);
     plan.asked.push_back(job);
@@ -365,6 +368,14 @@ void MigrationQueue::await_decider(Entry& entry, bool target_fit, Turn& turn) {
   const auto timeout = reassigns ? kMigrationReassignTimeout : kMigrationAssignTimeout;
   if (now < entry.unanswered_since + timeout) return;
   entry.unanswered_since = now;
+  if (const auto* leading = table_.board().leading_decision();
+      leading != nullptr && migrator_.is_foreign(request.to))
+    if (const auto origin =
+            unsettled_origin(*leading, request.guest, *migrator_.foreign_domain(request.to)))
+      return fail(entry,
+                  "it came from domain " + std::to_string(origin->value) +
+                      ", which has not recorded that yet; try again once that domain has a decider",
+                  turn);
   // The decider may keep the room for a request of another host.
   if (target_fit && load().any_other_than(request.guest)) return;
   if (!target_fit && !request.other_targets.empty()) {

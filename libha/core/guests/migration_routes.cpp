@@ -71,6 +71,8 @@ bool MigrationRoutes::is_dead(HostId host) const {
 
 Link MigrationRoutes::choose_link(HostId to, std::optional<Link> failed, Instant now) const {
   const Link other = policy().link == Link::storage ? Link::mgmt : Link::storage;
+  // No heartbeats come from another domain.
+  if (policy().link_fallback && !evidence_.has(to) && failed == policy().link) return other;
   if (!policy().link_fallback || !works(other, to, now)) return policy().link;
   return failed == policy().link || !works(policy().link, to, now) ? other : policy().link;
 }

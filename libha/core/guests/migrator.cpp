@@ -9,6 +9,7 @@
 #include "libha/core/guests/evacuation_rules.hpp"
 #include "libha/core/guests/guest_orders.hpp"
 #include "libha/core/model/local_disks.hpp"
+#include "libha/core/site/overflow.hpp"
 
 namespace wardom::core {
 namespace {
@@ -48,6 +49,8 @@ void Migrator::Migration::observe(Running running, Stopped stopped) {
 // An assignment that the destination has claimed belongs to an earlier attempt, and ends soon.
 bool Migrator::can_use(const Assignment& assignment) const {
   const auto* own = table_.find_held(assignment.guest);
+  const auto used = foreign_offers_.find(assignment.guest);
+  if (used != foreign_offers_.end() && used->second == assignment.generation) return false;
   return own != nullptr && find_assignment(*own, assignment.target) == &assignment &&
          find_claim(board_, own->guest, assignment.target, assignment.generation) == nullptr;
 }
@@ -58,6 +61,8 @@ void Migrator::begin(const Assignment& assignment, const MigrationSpec& spec, In
   if (spec.method == MigrationMethod::post_copy) own->hand_over->post_copy = PostCopy::committed;
   own->hand_over->evacuates = is_evacuation(spec.cause);
   own->hand_over->paused = is_paused(own->guest);
+  std::erase_if(foreign_offers_, [&](const auto& one) { return !table_.find_held(one.first); });
+  if (assignment.leaves_domain()) foreign_offers_[own->guest] = assignment.generation;
   offer_disks(*own, spec.copy_images, table_.self());
   record_home(board_, table_, *own);
   migrations_[assignment.guest] = {assignment.target, spec, deadline, {}, Offering{}};
@@ -123,6 +128,11 @@ Migrator::Outcome Migrator::advance(GuestId guest, Turn& turn) {
       order_act(Act::abort_migration, *own, turn);
     return fail(guest, "this host holds it no more");
   }
+  if (own->hand_over)
+    foreign_.follow(guest, *own->hand_over,
+                    migration.job == Job::none ? ForeignTargets::Stage::offered
+                                               : ForeignTargets::Stage::sending,
+                    turn.now.at);
   if (const auto* seen = guests_.find(guest); seen != nullptr && !migration.ran_again)
     on_guest(*seen, turn);
   if (migration.was_taken_away()) return withdraw_offer(guest, {}, turn);
@@ -189,8 +199,9 @@ void Migrator::send_if_ready(const GuestEntry& own, Migration& migration, Turn& 
   const auto* there = find_claim(board_, own.guest, to, own.hand_over->generation);
   const bool ready = there != nullptr && there->entry->phase == GuestPhase::claimed_incoming &&
                      there->entry->hand_over && there->entry->hand_over->done;
-  if (!ready || is_committed(*there->entry) != is_committed(own)) return;
-  if (there->entry->local_disks != own.local_disks) return;
+  const bool agrees = ready && is_committed(*there->entry) == is_committed(own) &&
+                      there->entry->local_disks == own.local_disks;
+  if (is_foreign(to) ? !foreign_.find(own.guest, *own.hand_over).may_send : !agrees) return;
   auto& act = order_act(Act::migrate, own, turn);
   act.to = to;
   act.migration = migration.spec;
@@ -412,7 +423,8 @@ Migrator::Outcome Migrator::yield_sent(GuestId guest, Turn& turn) {
   mark_yielded(*changed, "handed over live to " + host_text(hand_over.other), turn.now.wall);
   changed->hand_over = hand_over;
   hand_disks_over(*changed, hand_over.other);
-  migration.step = Sent{};
+  migration.step = Sent{hand_over};
+  foreign_.follow(guest, hand_over, ForeignTargets::Stage::sent, turn.now.at);
   migration.stalls_at.reset();
   migration.retry = Retry::never;
   turn.note({Severity::notice, "target", table_.self(), guest, RecoveryId{}, Step::none,
@@ -427,35 +439,59 @@ Migrator::Outcome Migrator::await_destination(GuestId guest, const Migration& mi
   if (own != nullptr && own->phase != GuestPhase::yielded)
     return fail(guest, "it was given back to this host since");
   const HostId to = *migration.awaited_at;
-  const auto* there = own != nullptr && own->hand_over
-                          ? find_claim(board_, guest, to, own->hand_over->generation)
-                          : nullptr;
-  const auto* newest = find_newest_claim(board_, guest);
-  const bool held_there = (there != nullptr && there->entry->phase == GuestPhase::holding) ||
-                          (own == nullptr && newest != nullptr && newest->host == to &&
-                           newest->entry->phase == GuestPhase::holding);
-  if (held_there) {
+  const auto offer = std::get<Sent>(migration.step).offer;
+  foreign_.follow(guest, offer, ForeignTargets::Stage::sent, turn.now.at);
+  const auto progress =
+      is_foreign(to) ? progress_elsewhere(guest, offer) : progress_in_domain(guest, offer);
+  if (progress.held) {
     migrations_.erase(guest);
     return MigrationOutcome{guest, true};
   }
   const auto sent_but = "all of it was sent, but " + host_text(to);
-  const bool dead = there != nullptr && holder_is_dead(board_, *there);
-  if (dead || (there != nullptr && there->entry->phase == GuestPhase::refused)) {
-    if (own->wanted == Wanted::stopped) {
+  if (!progress.lost.empty()) {
+    if (own != nullptr && own->wanted == Wanted::stopped) {
       left_off_[guest] = turn.now.at;
       turn.note({Severity::error, "target", table_.self(), guest, RecoveryId{}, Step::none,
                  own->name + " has not arrived at " + host_text(to) +
                      ", and may have been migrated by hand: it is started nowhere",
                  WallTime{}, Event::guest_shut_down});
     }
-    auto lost =
-        fail(guest, sent_but + (dead ? " is dead" : " refused it: " + there->entry->reason));
+    auto lost = fail(guest, sent_but + " " + progress.lost);
     lost->lost_at_destination = true;
     return lost;
   }
   if (turn.now.at >= migration.deadline)
     return fail(guest, sent_but + " has not said yet that it runs");
   return {};
+}
+
+Migrator::Progress Migrator::progress_in_domain(GuestId guest, const HandOver& offer) const {
+  const auto* own = table_.find(guest);
+  if (own == nullptr) {
+    const auto* newest = find_newest_claim(board_, guest);
+    return {newest != nullptr && newest->host == offer.other &&
+            newest->entry->phase == GuestPhase::holding};
+  }
+  const auto* there =
+      own->hand_over ? find_claim(board_, guest, offer.other, offer.generation) : nullptr;
+  if (there == nullptr) return {};
+  if (there->entry->phase == GuestPhase::holding) return {true};
+  if (holder_is_dead(board_, *there)) return {false, "is dead"};
+  if (there->entry->phase != GuestPhase::refused) return {};
+  return {false, "refused it: " + there->entry->reason};
+}
+
+Migrator::Progress Migrator::progress_elsewhere(GuestId guest, const HandOver& offer) const {
+  const auto there = foreign_.find(guest, offer);
+  if (there.is(IncomingCopy::State::resumed)) return {true};
+  if (there.dead) return {false, "is dead"};
+  if (there.is(IncomingCopy::State::ended)) return {false, "refused it: " + there.copy->reason};
+  const auto* leading = board_.leading_decision();
+  const auto* own = table_.find(guest);
+  if (leading == nullptr || own == nullptr || tells_of(leading->ceded, guest) ||
+      find_assignment(*own, offer.other) != nullptr)
+    return {};
+  return {false, "is in a domain that has not taken it"};
 }
 
 // The request is answered when its time is over, even if the outcome is still being found out.
@@ -575,6 +611,7 @@ Migrator::Obstacle Migrator::why_given_up(const GuestEntry& own, const Migration
   if (migration.is_evacuation() && !evacuation_move(table_, own) &&
       (offering || migration.spec.cause == MigrationCause::maintenance))
     return {evacuation_over_text(migration.spec.cause)};
+  if (is_foreign(hand_over.other)) return why_foreign_target_fails(own, now);
   // Pacemaker would answer a failure with a restart.
   if (const auto& maintenance = board_.table(hand_over.other).record.maintenance;
       maintenance && maintenance->on && own.manager == Manager::wardom)
@@ -589,6 +626,21 @@ Migrator::Obstacle Migrator::why_given_up(const GuestEntry& own, const Migration
   if (board_.leading_decision() != nullptr && find_assignment(own, hand_over.other) == nullptr)
     return {there + " did not claim it, and its assignment was withdrawn", Retry::anywhere};
   return {};
+}
+
+Migrator::Obstacle Migrator::why_foreign_target_fails(const GuestEntry& own, Instant now) const {
+  const auto& offer = *own.hand_over;
+  const auto there = foreign_.find(own.guest, offer);
+  if (there.dead) return {host_text(offer.other) + " is dead", Retry::elsewhere};
+  if (there.is(IncomingCopy::State::ended))
+    return {host_text(offer.other) + " refused it: " + there.copy->reason, Retry::anywhere};
+  if (const auto* assigned = find_assignment(own, offer.other);
+      board_.leading_decision() != nullptr &&
+      (assigned == nullptr || assigned->generation != offer.generation))
+    return {"its assignment was withdrawn", Retry::anywhere};
+  // Once that domain has let a copy in, its objection is to something that may pass.
+  return {foreign_.objection(own.guest, offer, now),
+          there.copy == nullptr ? Retry::elsewhere : Retry::anywhere};
 }
 
 bool Migrator::has_run_at_destination(const GuestEntry& own) const {
@@ -641,13 +693,14 @@ void Migrator::add_problems(std::vector<Problem>& list, Instant now) const {
     if (own.phase != GuestPhase::yielded || !own.hand_over || !own.hand_over->done ||
         is_committed(own) || ended == Instant{} || now - ended < kResumedWithin)
       continue;
-    const auto* there =
-        find_claim(board_, own.guest, own.hand_over->other, own.hand_over->generation);
-    if (there != nullptr && there->entry->phase == GuestPhase::claimed_incoming &&
-        !holder_is_dead(board_, *there))
+    const HostId to = own.hand_over->other;
+    const auto* there = find_claim(board_, own.guest, to, own.hand_over->generation);
+    if (is_foreign(to) ? migrations_.contains(own.guest)
+                       : there != nullptr && there->entry->phase == GuestPhase::claimed_incoming &&
+                             !holder_is_dead(board_, *there))
       list.push_back({"migration-stuck/sent"_problem,
                       about_guest(own.name),
-                      {{"target", there->host},
+                      {{"target", to},
                        {"time", Duration{std::chrono::floor<std::chrono::seconds>(now - ended)}},
                        {"recorded", Flag{table_.settled()}}}});
   }

@@ -16,6 +16,9 @@
 // the guest is lost, and both halves are killed. If QEMU or a person resumes it, it is killed at
 // once, since it writes to the guest's disks with old memory.
 //
+// A target in another domain makes no claim before the yield. ForeignTargets tells how its copy
+// stands, and the two deciders pass the guest on (decision 0094).
+//
 // libvirt does not say where a guest has migrated to. If no job of this attempt can have sent it,
 // somebody else's has: it runs where Wardom does not see it, and must be started nowhere.
 #pragma once
@@ -28,6 +31,7 @@
 #include <variant>
 #include <vector>
 
+#include "libha/core/guests/foreign_targets.hpp"
 #include "libha/core/guests/local_guests.hpp"
 #include "libha/core/guests/own_table.hpp"
 #include "libha/core/guests/pacemaker_guests.hpp"
@@ -62,12 +66,19 @@ class Migrator {
   using Outcome = std::optional<MigrationOutcome>;
 
   Migrator(const Board& board, OwnTable& table, LocalGuests& guests, const Starter& starter,
-           const PacemakerGuests& pacemaker)
-      : board_(board), table_(table), guests_(guests), starter_(starter), pacemaker_(pacemaker) {}
+           const PacemakerGuests& pacemaker, ForeignTargets& foreign)
+      : board_(board),
+        table_(table),
+        guests_(guests),
+        starter_(starter),
+        pacemaker_(pacemaker),
+        foreign_(foreign) {}
 
   // Empty: nothing on this host speaks against it.
   std::string why_not_migratable(const GuestEntry& own) const;
   bool is_paused(GuestId guest) const;
+  bool is_foreign(HostId target) const { return foreign_.contains(target); }
+  std::optional<DomainId> foreign_domain(HostId target) const { return foreign_.domain_of(target); }
   // It lets this host send a guest that it holds, and no earlier attempt has used it.
   bool can_use(const Assignment& assignment) const;
   // Offers the guest by an assignment that it can_use(). An evacuation's migration is given up if
@@ -120,7 +131,9 @@ class Migrator {
     std::optional<Ticket> asked;
     Instant next;
   };
-  struct Sent {};  // and yielded; the destination does not hold it yet
+  struct Sent {  // and yielded; the destination does not hold it yet
+    HandOver offer;
+  };
   // What this attempt has had libvirt do.
   enum class Job : std::uint8_t {
     none,
@@ -159,6 +172,12 @@ class Migrator {
     Retry retry{Retry::never};
   };
 
+  // Of a guest that was sent.
+  struct Progress {
+    bool held{false};
+    std::string lost{};  // completes "its destination ..."; empty: it is not
+  };
+
   Outcome take_step(const GuestEntry& own, Migration& migration, Turn& turn);
   std::string why_disks_stall(const GuestEntry& own) const;
   static void abort_job(const GuestEntry& own, Migration& migration, const Obstacle& obstacle,
@@ -168,6 +187,8 @@ class Migrator {
   Outcome supervise_post_copy(const GuestEntry& own, Migration& migration, Turn& turn);
   Outcome lose_guest(GuestId guest, const std::string& why, Turn& turn);
   Outcome await_destination(GuestId guest, const Migration& migration, Turn& turn);
+  Progress progress_in_domain(GuestId guest, const HandOver& offer) const;
+  Progress progress_elsewhere(GuestId guest, const HandOver& offer) const;
   static Outcome report_overdue(GuestId guest, Migration& migration, Instant now);
   Outcome on_job_done(const ActDone& done, Migration& migration, Turn& turn);
   Outcome conclude(const ActDone& done, bool witnessed, Turn& turn);
@@ -176,6 +197,7 @@ class Migrator {
   Outcome fail(GuestId guest, const std::string& why);
 
   Obstacle why_given_up(const GuestEntry& own, const Migration& migration, Instant now) const;
+  Obstacle why_foreign_target_fails(const GuestEntry& own, Instant now) const;
   bool has_run_at_destination(const GuestEntry& own) const;
   bool is_being_stopped(const GuestEntry& own) const;
   const Assignment* find_assignment(const GuestEntry& own, HostId to) const;
@@ -185,7 +207,9 @@ class Migrator {
   LocalGuests& guests_;
   const Starter& starter_;
   const PacemakerGuests& pacemaker_;
+  ForeignTargets& foreign_;
   std::map<GuestId, Migration> migrations_;
+  std::map<GuestId, Generation> foreign_offers_;  // the newest of each guest that is here
   std::map<GuestId, Instant> left_off_;  // since when, in doubt whether a person has migrated it
 };
 

@@ -19,7 +19,7 @@ void OrphanReaper::tick(Turn& turn) {
   drop_void_entries();
   if (resumes) recorder_.resume(turn);
   for (const auto& [guest, facts] : board_.guests()) {
-    if (!table_.declared_dead() && starter_.contains(guest)) continue;
+    if (!table_.declared_dead() && (starter_.contains(guest) || copies_.is_open(guest))) continue;
     if (const auto* newest = facts.newest()) check_guest(guest, *newest, turn);
   }
   drop_tombstones();

@@ -21,8 +21,13 @@ namespace wardom::core {
 class OrphanReaper {
  public:
   OrphanReaper(const Board& board, OwnTable& table, const LocalGuests& guests,
-               GuestRecorder& recorder, const Starter& starter)
-      : board_(board), table_(table), guests_(guests), recorder_(recorder), starter_(starter) {}
+               GuestRecorder& recorder, const Starter& starter, const IncomingCopies& copies)
+      : board_(board),
+        table_(table),
+        guests_(guests),
+        recorder_(recorder),
+        starter_(starter),
+        copies_(copies) {}
 
   // First checks for a verdict on this host, and resumes the recorder once that is known.
   void tick(Turn& turn);
@@ -46,6 +51,7 @@ class OrphanReaper {
   const LocalGuests& guests_;
   GuestRecorder& recorder_;
   const Starter& starter_;
+  const IncomingCopies& copies_;
   std::map<GuestId, Instant> retry_at_;  // of the kills and removals that were ordered
   std::set<GuestId> unremovable_;        // libvirt has refused to remove their definitions
   InputRevisions scanned_;

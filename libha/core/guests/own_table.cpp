@@ -120,6 +120,8 @@ void OwnTable::record_resources() {
     cell_.change().owner_fence = owner_fence_;
   if (board_.level() >= kFourthLevel && content().newest_setting_tag != kNewestSettingTag)
     cell_.change().newest_setting_tag = kNewestSettingTag;
+  if (board_.level() >= kFourthLevel && trust_ && trust_->own != content().authority)
+    cell_.change().authority = trust_->own;
   if (!access_ || board_.level() < kThirdLevel) return;
   auto access = *access_;
   if (content().access_of == me_.incarnation) keep_keys(access, content().access);
@@ -163,6 +165,10 @@ bool OwnTable::begin_release(Instant now) {
 bool OwnTable::released_all() const {
   return releasing_ && loaded_ && cell_.settled() &&
          std::ranges::none_of(entries(), [&](const GuestEntry& entry) { return owns(entry); });
+}
+
+bool OwnTable::trusts(const std::string& authority) const {
+  return authority.empty() || (trust_ && std::ranges::count(trust_->others, authority) != 0);
 }
 
 const GuestEntry* OwnTable::find(GuestId guest) const {

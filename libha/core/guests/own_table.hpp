@@ -49,6 +49,7 @@ class OwnTable {
   void on_link_rates(const LinkRates& rates) { link_mib_ = rates; }
   void on_access(const StoreAccess& access) { access_ = access; }
   void on_owner_fence(const StorageFence& fence) { owner_fence_ = fence; }
+  void on_trust(const MigrationTrust& trust) { trust_ = trust; }
   // Copies what these have reported into the table.
   void record_resources();
   // Updates lost_network().
@@ -80,6 +81,8 @@ class OwnTable {
   const HostTable& content() const { return cell_.wanted(); }
   const std::vector<GuestEntry>& entries() const { return cell_.wanted().guests; }
   bool in_maintenance() const { return content().maintenance && content().maintenance->on; }
+  // This host's QEMU accepts certificates of that HostTable::authority, or none is needed.
+  bool trusts(const std::string& authority) const;
   const GuestEntry* find(GuestId guest) const;
   // Each call of these two begins a new revision, also where nothing is changed or found.
   HostTable& change() { return cell_.change(); }
@@ -121,6 +124,7 @@ class OwnTable {
   std::optional<LinkRates> link_mib_;
   std::optional<StoreAccess> access_;
   std::optional<StorageFence> owner_fence_;
+  std::optional<MigrationTrust> trust_;
   struct NetworkDown {
     Instant since;
     bool lasts{false};

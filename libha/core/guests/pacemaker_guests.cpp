@@ -139,6 +139,7 @@ void PacemakerGuests::record_failures(Turn& turn) {
     auto& own = *table_.change(guest);
     own.failures = own.failures == 0 ? 1 : 0;
     own.recovery = own.failures == 0 ? RecoveryId{} : RecoveryId{turn.random.bits()};
+    own.failed_by = own.failures == 0 ? std::nullopt : guests_.failure_of(guest);
     if (own.failures == 0) continue;
     turn.note(
         {Severity::warning, "target", table_.self(), guest, own.recovery, Step::failed,

@@ -20,6 +20,8 @@ void ProtectionHandler::on_protect(const Protect& protect, HostId decider, Turn&
     return reject(1, "the state volume is not read yet; see `wardomctl status`");
   if (table_.declared_dead())
     return reject(3, "this host's incarnation was declared dead; reboot it");
+  if (open_copy(table_.content(), guest) != nullptr)
+    return reject(3, name + " is protected in another domain, and migrates here from there");
   if (table_.me().stays_up && protect.entry.wanted == Wanted::running &&
       !guests_.runs_with_known_process(guest))
     return reject(1, name +

@@ -21,18 +21,31 @@ void SourceResumer::tick(Turn& turn) {
     at = advance(at->first, at->second, turn) ? std::next(at) : paused_.erase(at);
 }
 
+SourceResumer::Copy SourceResumer::copy_at_target(GuestId guest, const HandOver& offer) const {
+  if (foreign_.contains(offer.other)) {
+    const auto there = foreign_.find(guest, offer);
+    if (there.copy != nullptr && there.copy->ran) return Copy::ran;
+    const bool open =
+        there.copy != nullptr && there.copy->is_open() && !there.dead && !there.all_silent;
+    return open || !there.read ? Copy::may_exist : Copy::gone;
+  }
+  const auto* there = find_claim(board_, guest, offer.other, offer.generation);
+  if (there != nullptr && there->entry->up) return Copy::ran;
+  const bool active =
+      there != nullptr && is_active(there->entry->phase) && !holder_is_dead(board_, *there);
+  return active || board_.table(offer.other).in_doubt() ? Copy::may_exist : Copy::gone;
+}
+
 bool SourceResumer::advance(GuestId guest, Attempt& attempt, Turn& turn) {
   const auto* own = table_.find_held(guest);
-  const HostId target = attempt.offer.other;
-  const auto* there = find_claim(board_, guest, target, attempt.offer.generation);
-  const bool ran_there = there != nullptr && there->entry->up;
-  if (own == nullptr || ran_there) return false;
+  foreign_.follow(guest, attempt.offer, ForeignTargets::Stage::withdrawn, turn.now.at);
+  const auto copy = copy_at_target(guest, attempt.offer);
+  if (own == nullptr || copy == Copy::ran) return false;
   if (!guests_.connected() || attempt.asked || turn.now.at < attempt.next) return true;
   attempt.next = turn.now.at + kSourceResumeInterval;
-  if ((there != nullptr && is_active(there->entry->phase) && !holder_is_dead(board_, *there)) ||
-      board_.table(target).in_doubt())
-    board_.want_table(target);  // no beat may announce its refusal
-  else if (!own->hand_over)     // also while it is being stopped: paused, it cannot shut down
+  if (copy == Copy::may_exist)
+    board_.want_table(attempt.offer.other);  // no beat may announce its refusal
+  else if (!own->hand_over)  // also while it is being stopped: paused, it cannot shut down
     attempt.asked = order_act(Act::resume_source, *own, turn).ticket;
   return true;
 }

@@ -10,6 +10,7 @@
 #include <optional>
 #include <vector>
 
+#include "libha/core/guests/foreign_targets.hpp"
 #include "libha/core/guests/idle_guests.hpp"
 #include "libha/core/guests/local_guests.hpp"
 #include "libha/core/guests/own_table.hpp"
@@ -21,8 +22,9 @@ namespace wardom::core {
 
 class SourceResumer {
  public:
-  SourceResumer(Board& board, const OwnTable& table, const LocalGuests& guests, IdleGuests idle)
-      : board_(board), table_(table), guests_(guests), idle_(idle) {}
+  SourceResumer(Board& board, const OwnTable& table, const LocalGuests& guests,
+                ForeignTargets& foreign, IdleGuests idle)
+      : board_(board), table_(table), guests_(guests), foreign_(foreign), idle_(idle) {}
 
   void begin(GuestId guest, const HandOver& offer, Instant now) {
     paused_[guest] = {offer, std::nullopt, now};
@@ -42,12 +44,16 @@ class SourceResumer {
     Instant next;
   };
 
+  enum class Copy : std::uint8_t { may_exist, gone, ran };
+
+  Copy copy_at_target(GuestId guest, const HandOver& offer) const;
   // false: the guest must not be resumed any more.
   bool advance(GuestId guest, Attempt& attempt, Turn& turn);
 
   Board& board_;
   const OwnTable& table_;
   const LocalGuests& guests_;
+  ForeignTargets& foreign_;
   const IdleGuests idle_;
   std::map<GuestId, Attempt> paused_;
 };

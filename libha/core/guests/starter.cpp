@@ -19,12 +19,6 @@ constexpr Duration kCancelEndsWithin = std::chrono::seconds{20};
 constexpr int kMaxResumeAttempts = 5;
 constexpr const char* kInMaintenance = "this host is in maintenance";
 
-// Without a definition an incoming guest is transient, and libvirt deletes its TPM state when the
-// migration fails. Defining it also makes libvirt find its pool volumes. The XML is libvirt's own.
-bool is_defined_first(const std::string& xml) {
-  return xml.find("<tpm") != std::string::npos || xml.find(" pool=") != std::string::npos;
-}
-
 // Its QEMU here may then hold the only copy of the guest's memory.
 bool may_have_arrived(const GuestEntry* claim) {
   return claim != nullptr && claim->phase == GuestPhase::claimed_incoming && claim->hand_over &&
@@ -35,7 +29,7 @@ bool may_have_arrived(const GuestEntry* claim) {
 
 Starter::Starter(const Evidence& evidence, Board& board, OwnTable& table, LocalGuests& guests,
                  KillList& kill_list, const LateWrites& late_writes, GuestRecorder& recorder,
-                 ClaimRequests& requests, const LockReleaseGate& gate,
+                 ClaimRequests& requests, const LockReleaseGate& gate, IncomingCopies& copies,
                  const TargetSettings& settings)
     : evidence_(evidence),
       board_(board),
@@ -46,6 +40,7 @@ Starter::Starter(const Evidence& evidence, Board& board, OwnTable& table, LocalG
       recorder_(recorder),
       requests_(requests),
       gate_(gate),
+      copies_(copies),
       checker_(evidence, board, table),
       lost_changes_(evidence, board, table, guests, recorder),
       writer_(board, table),
@@ -95,6 +90,7 @@ void Starter::take_assignments(Turn& turn) {
     if (assignment.target != table_.self() || assignment.target_incarnation != me.incarnation ||
         assignment.target_epoch != me.epoch || starts_.contains(assignment.guest))
       continue;
+    if (copies_.is_open(assignment.guest) && !copies_.awaits(assignment)) continue;
     const auto* own = table_.find(assignment.guest);
     if (own != nullptr && own->generation >= assignment.generation) continue;
     if (own == nullptr && table_.entries().size() >= kMaxGuestsPerHost) continue;  // no room
@@ -139,7 +135,14 @@ void Starter::claim_after_listing(const Assignment& assignment, Turn& turn) {
   } else if (assignment.cause == Cause::migrate) {
     const auto* source = checker_.open_offer(assignment);
     if (source == nullptr) return forget(guest);  // withdrawn meanwhile
-    write_claim(assignment, ClaimWriter::draft_migration(*source), turn);
+    auto claim = ClaimWriter::draft_migration(*source);
+    if (copies_.is_open(guest)) {
+      if (!copies_.awaits(assignment)) return forget(guest);
+      copies_.hand_to_claim(guest);
+      claim.hand_over->done = true;
+      claim.wanted = Wanted::running;
+    }
+    write_claim(assignment, std::move(claim), turn);
   } else {
     auto claim = writer_.draft_start(guest, request);
     const std::string refusal = claim.reason;
@@ -532,6 +535,8 @@ void Starter::await_arrival(GuestId guest, PendingStart& pending, Turn& turn) {
       }
       return poll_unheard_source(source, turn.now.at);
     case MigrationOffer::State::sent:
+      if (!own->hand_over->done)
+        return refuse(guest, pending, "what " + from + " has sent is not here any more", turn);
       writer_.adopt_source_record(*offer.claim->entry);
       if (offer.claim->entry->hand_over->paused) {
         if (!guests_.responsive()) return;
@@ -602,10 +607,10 @@ void Starter::check_inherited_arrival(GuestId guest, PendingStart& pending, Turn
   // flight while its QEMU exists, and the hook lets no other in.
   if (runs(seen) && own->hand_over && own->hand_over->done &&
       (seen->running == Running::paused || own->hand_over->post_copy != PostCopy::no)) {
-    pending.step = Arriving{turn.now.at, HookOp::start};
+    pending.step = Arriving{{turn.now.at, HookOp::start}};
     return await_arrival(guest, pending, turn);
   }
-  if (seen == nullptr || seen->running != Running::yes || !own->hand_over)
+  if (seen == nullptr || seen->running != Running::yes || !may_have_arrived(own))
     return refuse(guest, pending, "wardomd was restarted before it had arrived", turn);
   const HostId source = own->hand_over->other;
   const auto* facts = find_guest_facts(board_, guest);
@@ -633,9 +638,7 @@ void Starter::on_hook(const HookAllowed& allowed, Instant now) {
   const auto found = starts_.find(allowed.guest);
   if (found == starts_.end()) return guests_.expect_start(allowed.guest, now);
   auto* arriving = std::get_if<Arriving>(&found->second.step);
-  if (arriving == nullptr) return;
-  if (allowed.op == HookOp::migrate) arriving->begun = now;
-  arriving->last = allowed.op;
+  if (arriving != nullptr) arriving->hooks.on_allowed(allowed.op, now);
 }
 
 StartAnswer Starter::may_arrive(GuestId guest, const std::string& name) const {
@@ -646,29 +649,22 @@ StartAnswer Starter::may_arrive(GuestId guest, const std::string& name) const {
   if (const auto* own = table_.find(guest);
       own != nullptr && copies_disks(*own) && !starts_.at(guest).has_images)
     return {false, true, "the images of " + name + " are not created here yet"};
-  if (arriving->begun)
+  if (arriving->hooks.begun)
     return {false, true, name + " has begun to arrive here before: it is handed over anew"};
   return {true, true, ""};
 }
 
 bool Starter::is_prepare_overdue(GuestId guest, Instant now) const {
   const auto* arriving = step_of<Arriving>(guest);
-  return arriving != nullptr && arriving->begun && arriving->last == HookOp::migrate &&
-         now >= *arriving->begun + kPrepareHookTimeout;
+  return arriving != nullptr && arriving->hooks.is_prepare_overdue(now);
 }
 
 bool Starter::expects_hook(GuestId guest, HookOp op, Instant now) const {
   const auto found = starts_.find(guest);
   if (found == starts_.end()) return false;
   const auto& pending = found->second;
-  if (const auto* arriving = std::get_if<Arriving>(&pending.step)) {
-    // Each call is allowed once: a person who starts the guest here after a failed arrival causes
-    // the same calls again.
-    if (!arriving->begun || op == HookOp::restore) return false;
-    // `start` needs no timeout, however long storage and network take: libvirt gets there only
-    // through a `prepare` that was allowed.
-    return op > arriving->last && !is_prepare_overdue(guest, now);
-  }
+  if (const auto* arriving = std::get_if<Arriving>(&pending.step))
+    return arriving->hooks.expects(op, now);
   if (pending.inherited || pending.assignment.cause == Cause::migrate) return false;
   // libvirt may still be at a start whose answer was lost with the connection.
   return std::holds_alternative<Starting>(pending.step) ||

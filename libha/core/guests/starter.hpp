@@ -7,6 +7,8 @@
 //   migration:       Listing -> Claiming -> Checking -> Arriving -> Listing -> Starting -> holding
 //   post-copy:       Listing -> Claiming -> Checking -> Arriving -> holding
 //   paused guest:    the same
+//   from another domain, where IncomingCopies has taken it in:
+//                    Listing -> Claiming -> Checking -> Listing -> Starting -> holding
 //
 // `refused` says that no QEMU of the guest exists here, none will appear, and nothing that one
 // wrote can land any more: another host starts the guest on that record. So wherever a start may
@@ -24,10 +26,12 @@
 #include <vector>
 
 #include "libha/core/detect/evidence.hpp"
+#include "libha/core/guests/arrival_hooks.hpp"
 #include "libha/core/guests/claim_checker.hpp"
 #include "libha/core/guests/claim_requests.hpp"
 #include "libha/core/guests/claim_writer.hpp"
 #include "libha/core/guests/guest_recorder.hpp"
+#include "libha/core/guests/incoming_copies.hpp"
 #include "libha/core/guests/kill_list.hpp"
 #include "libha/core/guests/late_writes.hpp"
 #include "libha/core/guests/local_guests.hpp"
@@ -43,15 +47,12 @@
 
 namespace wardom::core {
 
-// After the hook has allowed a migration, libvirt asks for `prepare` at once. A later call may be a
-// person's start.
-inline constexpr Duration kPrepareHookTimeout = std::chrono::seconds{5};
-
 class Starter {
  public:
   Starter(const Evidence& evidence, Board& board, OwnTable& table, LocalGuests& guests,
           KillList& kill_list, const LateWrites& late_writes, GuestRecorder& recorder,
-          ClaimRequests& requests, const LockReleaseGate& gate, const TargetSettings& settings);
+          ClaimRequests& requests, const LockReleaseGate& gate, IncomingCopies& copies,
+          const TargetSettings& settings);
 
   // Takes over the claims that an earlier daemon of this boot left unfinished. None of them is
   // started: that daemon's refusal may be on its way to the volume, and another host's start may
@@ -126,9 +127,8 @@ class Starter {
     Instant since;       // all cells must be read by reads issued from here on
     bool waited{false};  // for its turn, or for a decider
   };
-  struct Arriving {                    // it may be sent here, and waits for its source's yield
-    std::optional<Instant> begun;      // the hook has allowed the migration
-    HookOp last{HookOp::migrate};      // the latest call that the hook has allowed
+  struct Arriving {  // it may be sent here, and waits for its source's yield
+    ArrivalHooks hooks{};
     std::optional<Ticket> defining{};  // the source may send once libvirt has answered this
     PostCopyArrival post_copy{};
   };
@@ -221,6 +221,7 @@ class Starter {
   GuestRecorder& recorder_;
   ClaimRequests& requests_;
   const LockReleaseGate& gate_;
+  IncomingCopies& copies_;
   const ClaimChecker checker_;
   const LostChanges lost_changes_;
   ClaimWriter writer_;

@@ -10,7 +10,7 @@
 namespace wardom::core {
 
 Target::Target(const Evidence& evidence, Board& board, const Capacity& capacity,
-               const TargetSettings& settings)
+               const TargetSettings& settings, GuardSettings site)
     : table_(evidence, board),
       guests_(evidence.self()),
       kill_list_(table_, guests_),
@@ -19,15 +19,17 @@ Target::Target(const Evidence& evidence, Board& board, const Capacity& capacity,
       requests_(board, table_, guests_),
       releaser_(evidence, board, table_),
       gate_(evidence, board, table_),
+      copies_(board, table_, guests_, kill_list_),
       starter_(evidence, board, table_, guests_, kill_list_, late_writes_, recorder_, requests_,
-               gate_, settings),
+               gate_, copies_, settings),
       stopper_(evidence.timing(), board, table_, guests_, late_writes_, starter_, recorder_,
                settings.isolation),
       pacemaker_(evidence.timing(), table_, guests_, late_writes_, requests_, starter_, stopper_),
-      migrator_(board, table_, guests_, starter_, pacemaker_),
+      foreign_(evidence, table_, std::move(site)),
+      migrator_(board, table_, guests_, starter_, pacemaker_, foreign_),
       queue_(table_, guests_, {evidence, board, capacity, table_, settings.migration}, migrator_),
-      resumer_(board, table_, guests_, idle()),
-      reaper_(board, table_, guests_, recorder_, starter_),
+      resumer_(board, table_, guests_, foreign_, idle()),
+      reaper_(board, table_, guests_, recorder_, starter_, copies_),
       failures_(board, capacity, table_, guests_, late_writes_, stopper_, idle(),
                 settings.failures),
       health_{{board, table_, settings.health},
@@ -75,9 +77,15 @@ void Target::tick(bool volume_ok, std::optional<Duration> isolated, Turn& turn) 
 
   // The keeper's list follows the table only while that has no unwritten change. The write comes
   // last, so that one write carries all changes of the tick.
-  kill_list_.sync(starter_.guests(), turn);
+  sync_kill_list(turn);
   table_.record_resources();
   table_.flush(turn);
+}
+
+void Target::sync_kill_list(Turn& turn) {
+  auto starting = starter_.guests();
+  copies_.add_guests(starting);
+  kill_list_.sync(starting, turn);
 }
 
 void Target::follow_health(Turn& turn) {
@@ -97,6 +105,7 @@ void Target::manage_guests(std::optional<Duration> isolated, Turn& turn) {
   // Pacemaker's requests follow the claims, so that a stop also cancels a claim of this tick, and
   // they precede the migrations, which give way to a stop.
   pacemaker_.on_gone(starter_.tick(turn));
+  copies_.tick(starter_.guests(), turn);
   recorder_.tick(turn);
   pacemaker_.tick(turn);
   operator_.tick(turn);
@@ -111,6 +120,7 @@ void Target::manage_guests(std::optional<Duration> isolated, Turn& turn) {
   resumer_.tick(turn);
   moves_.balance.tick(turn);
   queue_.tick(turn);
+  foreign_.tick(turn);
   pass_on_failed_evacuations(turn.now.at);
 
   // These three go by which guests are wanted running, so they wait for the recorder. Each takes
@@ -128,6 +138,7 @@ void Target::manage_guests(std::optional<Duration> isolated, Turn& turn) {
 void Target::give_all_up(bool volume_ok, Turn& turn) {
   acting_ = false;
   starter_.forget_all();
+  copies_.forget_all();
   stopper_.forget_all();
   requests_.on_lease_ended(turn);
   protection_.on_lease_ended(turn);
@@ -139,7 +150,7 @@ void Target::give_all_up(bool volume_ok, Turn& turn) {
   commands_.on_lease_ended(turn);
   if (!volume_ok || !table_.begin_release(turn.now.at) || !ensure_loaded(turn)) return;
   relinquisher_.relinquish_all(turn);
-  kill_list_.sync(starter_.guests(), turn);
+  kill_list_.sync({}, turn);
   table_.flush(turn);
 }
 
@@ -187,7 +198,7 @@ Instant Target::next_deadline() const {
                    pacemaker_.next_deadline(), migrator_.next_deadline(), failures_.next_deadline(),
                    moves_.evacuator.next_deadline(), reclaimer_.next_deadline(),
                    starter_.next_deadline(), queue_.next_deadline(), resumer_.next_deadline(),
-                   recorder_.next_deadline()});
+                   recorder_.next_deadline(), copies_.next_deadline(), foreign_.next_deadline()});
   // libvirt's return is an input.
   return guests_.connected() ? std::min(next, reaper_.next_deadline()) : next;
 }
@@ -196,8 +207,10 @@ Instant Target::next_deadline() const {
 
 void Target::on_ready(const VolumeReady& ready, Instant now) {
   kill_list_.adopt(ready.listed);
+  foreign_.on_ready(ready);
   if (!table_.on_ready(ready, now)) return;
   starter_.forget_all();
+  copies_.forget_all();
   stopper_.forget_all();
   failures_.on_table_reset();
   migrator_.on_table_reset(now);
@@ -213,6 +226,7 @@ void Target::on_written(const CellWritten& written, Turn& turn) {
 void Target::on_guest(const GuestSeen& seen, Turn& turn) {
   guests_.on_guest(seen, turn.now.at);
   starter_.on_guest(seen);
+  copies_.on_guest(seen);
   migrator_.on_guest(seen, turn);
   stopper_.on_guest(seen, turn);
   resumer_.on_guest(seen);
@@ -232,6 +246,7 @@ void Target::on_hypervisor_up(const HypervisorUp& up, Turn& turn) {
 void Target::on_hypervisor_down(const HypervisorDown& down, Turn& turn) {
   guests_.on_disconnected(down.reason, turn);
   starter_.on_libvirt_disconnected(turn.now.at);
+  copies_.on_libvirt_disconnected();
   stopper_.on_libvirt_disconnected();
   failures_.on_libvirt_disconnected();
   pacemaker_.on_libvirt_disconnected();
@@ -264,6 +279,7 @@ void Target::on_done(const ActDone& done, Turn& turn) {
                "libvirt: " + done.error});
   if (done.act == Act::kill && done.ok && done.running == Running::no) guests_.mark_off(done.guest);
   reaper_.on_done(done);
+  copies_.on_done(done, turn.now.at);
   operator_.on_done(done, turn);
   stopper_.on_done(done, turn.now.at);
   pacemaker_.on_done(done, turn.now.at);
@@ -279,7 +295,16 @@ void Target::on_please(const PleaseAssign& please, Turn& turn) {
 // ---- queries ------------------------------------------------------------------------------------
 
 std::optional<Instant> Target::killed(GuestId guest) const {
-  return starter_.contains(guest) ? std::nullopt : kill_list_.killed_at(guest);
+  return starter_.contains(guest) || copies_.is_open(guest) ? std::nullopt
+                                                            : kill_list_.killed_at(guest);
+}
+
+std::set<std::string> Target::wanted_authorities() const {
+  std::set<std::string> wanted;
+  copies_.add_authorities(wanted);
+  foreign_.add_authorities(wanted);
+  wanted.erase("");
+  return wanted;
 }
 
 CopyFate Target::copy_fate(GuestId guest, Generation claimed_by) const {
@@ -298,7 +323,9 @@ bool Target::busy() const {
   return !starter_.empty() || protection_.awaits_reads() || !table_.settled();
 }
 
-bool Target::hands_over() const { return busy() || !stopper_.empty() || migrator_.any_unsent(); }
+bool Target::hands_over() const {
+  return busy() || !stopper_.empty() || migrator_.any_unsent() || copies_.any_open();
+}
 
 std::vector<Problem> Target::problems(Instant now) const {
   std::vector<Problem> list;

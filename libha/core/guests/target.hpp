@@ -5,6 +5,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -51,7 +52,7 @@ namespace wardom::core {
 class Target {
  public:
   Target(const Evidence& evidence, Board& board, const Capacity& capacity,
-         const TargetSettings& settings);
+         const TargetSettings& settings, GuardSettings site = {});
   Target(const Target&) = delete;  // the parts refer to one another
   Target& operator=(const Target&) = delete;
 
@@ -60,6 +61,7 @@ class Target {
   void on_written(const CellWritten& written, Turn& turn);
   void on_start_listed(const StartListed& answer, Turn& turn) {
     starter_.on_start_listed(answer, turn);
+    copies_.on_start_listed(answer);
   }
   // The keeper self-fences: it kills all listed guests, or may have done so before this was known.
   void on_ladder(Instant now) { kill_list_.on_self_fence(now); }
@@ -75,8 +77,11 @@ class Target {
   void on_definition(const GuestDefinition& definition, Turn& turn);
   void on_done(const ActDone& done, Turn& turn);
   void on_post_copy_advanced(GuestId guest, Instant now) { migrator_.on_advanced(guest, now); }
-  void on_hook(const HookAllowed& allowed, Turn& turn) { starter_.on_hook(allowed, turn.now.at); }
+  void on_hook(const HookAllowed& allowed, Turn& turn) {
+    if (!copies_.on_hook(allowed, turn.now.at)) starter_.on_hook(allowed, turn.now.at);
+  }
   void on_offers(const HostOffers& offers) { table_.on_offers(offers); }
+  void on_trust(const MigrationTrust& trust) { table_.on_trust(trust); }
   void on_access(const StoreAccess& access) { table_.on_access(access); }
   void on_owner_fence(const StorageFence& fence) { table_.on_owner_fence(fence); }
   void on_nfs_clients(const NfsClients& own) { releaser_.on_clients(own); }
@@ -128,6 +133,7 @@ class Target {
   // shut down first.
   void on_machine_stops(bool ends_guests) {
     relinquisher_.on_machine_stops(ends_guests);
+    copies_.on_machine_stops();
     health_.own.on_machine_stops();
   }
   void on_volume_lacking(HostId host, Turn& turn) { migrator_.on_volume_lacking(host, turn); }
@@ -151,7 +157,7 @@ class Target {
   // As Member::may_start, without regard to the lease.
   StartAnswer may_start(GuestId guest, const std::string& name, HookOp op, Instant now) const {
     if (auto no = gate_.objection(now); !no.empty()) return {false, true, std::move(no)};
-    return HookGate(table_.board(), table_, kill_list_, requests_, starter_)
+    return HookGate(table_.board(), table_, kill_list_, requests_, starter_, copies_)
         .may_start(guest, name, op, now);
   }
   bool hypervisor_ok() const { return guests_.responsive(); }
@@ -175,6 +181,9 @@ class Target {
   const DisksWaiting& disks() const { return guests_.disks(); }
   std::optional<GuestHere> here(const std::string& guest) const { return kill_list_.locate(guest); }
   const MigrationQueue& migrations() const { return queue_; }
+  ForeignTargets& foreign_targets() { return foreign_; }
+  const IncomingCopies& incoming_copies() const { return copies_; }
+  std::set<std::string> wanted_authorities() const;
   std::vector<UnrecordedDefinition> unrecorded() const { return recorder_.unrecorded(); }
   // Until then the keeper's slot goes on naming the guests that have changed.
   bool has_recorded_all() const {
@@ -200,6 +209,7 @@ class Target {
 
   IdleGuests idle() const { return {table_, requests_, starter_, migrator_}; }
   bool ensure_loaded(Turn& turn);
+  void sync_kill_list(Turn& turn);
   void follow_health(Turn& turn);
   void manage_guests(std::optional<Duration> isolated, Turn& turn);
   void handle(const Migrator::Outcome& outcome, Turn& turn);
@@ -214,9 +224,11 @@ class Target {
   ClaimRequests requests_;
   LockReleaser releaser_;
   LockReleaseGate gate_;
+  IncomingCopies copies_;
   Starter starter_;
   Stopper stopper_;
   PacemakerGuests pacemaker_;
+  ForeignTargets foreign_;
   Migrator migrator_;
   MigrationQueue queue_;
   SourceResumer resumer_;

@@ -35,6 +35,7 @@ bool restarts_elsewhere(const Board& board, GuestId guest) {
 // It was down in another domain for as long as this one waited for proof.
 bool is_being_taken_over(const Board& board, GuestId guest) {
   const auto* leading = board.leading_decision();
+  if (board.guests().at(guest).newest()->entry->hand_over) return false;  // it migrates
   return leading != nullptr && std::ranges::any_of(leading->takeovers, [&](const Takeover& one) {
            return std::ranges::any_of(one.guests, [&](const TakenGuest& taken) {
              return taken.guest == guest && !taken.here;

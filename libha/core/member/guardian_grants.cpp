@@ -112,7 +112,7 @@ void GuardianGrants::tick(const Own& own, Turn& turn) {
   // Each grant restarts the guardian's wait, which must not outlast the guests for nothing.
   if (own.misses_member || !answers_here(now)) requests.clear();
   for (const HostId host : hosts_)
-    turn.orders.guardian_messages.emplace_back(
+    turn.orders.domain_messages.emplace_back(
         WardRequest{settings_.self, host, evidence_.own(), now, !requests.empty()});
   rounds_.push_back({now, std::move(requests)});
 }

@@ -52,7 +52,8 @@ Member::Member(MemberSettings settings)
       quorum_(settings_.self, settings_.members, settings_.timing, board_),
       decider_(std::make_unique<Decider>(evidence_, board_, settings_.placing, settings_.speaks,
                                          settings_.stay_up, settings_.guard, settings_.guests)),
-      target_(std::make_unique<Target>(evidence_, board_, decider_->capacity(), settings_.guests)),
+      target_(std::make_unique<Target>(evidence_, board_, decider_->capacity(), settings_.guests,
+                                       settings_.guard)),
       desk_(std::make_unique<OperatorDesk>(evidence_, board_, *decider_, *target_)),
       scheduler_(std::make_unique<TickScheduler>(settings_.timing)),
       lease_(std::make_unique<OwnLease>(settings_, evidence_, board_)),
@@ -150,7 +151,7 @@ bool Member::detect_stall(Instant now) {
   if (!scheduler_->stalled(now)) return false;
   if (const auto length = scheduler_->record_stall(now)) {
     evidence_.on_stall(now, *length);
-    decider_->on_stall(now, *length);
+    decider_->others().on_stall(now, *length);
   }
   return true;
 }
@@ -160,7 +161,7 @@ bool Member::detect_stall(Instant now) {
 void Member::resume_after_stall(Turn& turn) {
   const Instant now = turn.now.at;
   evidence_.on_stall(now, {});
-  decider_->on_stall(now, {});
+  decider_->others().on_stall(now, {});
   isolation_->on_stall();
   scheduler_->mark_dirty();
   turn.note(host_note(Severity::warning, "beats", settings_.self,
@@ -430,7 +431,8 @@ bool Member::has_content(Ticket read, const CellSeen& cell) const {
 
 void Member::take(const CellsRead& read, Turn& turn) {
   const Instant now = turn.now.at;
-  if (decider_->on_read_elsewhere(read, now)) return scheduler_->mark_dirty();
+  if (decider_->others().on_read(read, now) || target_->foreign_targets().on_read(read, now))
+    return scheduler_->mark_dirty();
   if (const auto issued = volume_->slot_read_issued(read.ticket)) {
     if (!accept_formats(read, turn)) return;
     const bool notable = volume_->on_slots(read, scheduler_->before_last_stall_ended(*issued), now);
@@ -520,27 +522,41 @@ void Member::take(const WardRequest& request, Turn& turn) {
   if (settings_.speaks.newest < kFourthLevel || !guard.on_request(request, now)) return;
   auto reply = grants_->reply_to(request, now);
   reply.could_take_over = decider_->deciding() && decider_->armed() &&
-                          guard.can_time(request.from, now) && !lease_->heartbeats_late(now) &&
-                          target_->disks().guests.empty();
-  turn.orders.guardian_messages.emplace_back(std::move(reply));
+                          guard.could_take_over(request.from, now) &&
+                          !lease_->heartbeats_late(now) && target_->disks().guests.empty();
+  turn.orders.domain_messages.emplace_back(std::move(reply));
 }
 void Member::take(const GuardianReply& reply, Turn& turn) { grants_->on_reply(reply, turn.now.at); }
+
+void Member::take(const ArrivalRequest& request, Turn& turn) {
+  decider_->on_arrival_request(request, turn.now.at);
+}
+
+void Member::take(const ArrivalReply& reply, Turn& turn) {
+  target_->foreign_targets().on_reply(reply, turn.now.at);
+}
+
+void Member::take(const AskForArrival& question, Turn& turn) {
+  target_->foreign_targets().ask(question, turn.now.at);
+}
+
+void Member::take(const MigrationTrust& trust, Turn&) { target_->on_trust(trust); }
 
 void Member::take(const Load& load, Turn&) { beats_->on_load(load); }
 
 void Member::take(const BmcIdentified& bmc, Turn& turn) {
-  if (!evidence_.has(bmc.host)) return decider_->guard().on_bmc_guid(bmc.host, bmc.guid);
+  if (!evidence_.has(bmc.host)) return decider_->others().on_bmc_guid(bmc.host, bmc.guid);
   bmcs_->on_identified(bmc, turn.now.at);
 }
 void Member::take(const OutletAnswer& answer, Turn& turn) {
-  if (!decider_->guard().on_outlets(answer, turn.now.at)) bmcs_->on_outlets(answer, turn);
+  if (!decider_->others().on_outlets(answer, turn.now.at)) bmcs_->on_outlets(answer, turn);
 }
 void Member::take(const StoreAccess& access, Turn&) { target_->on_access(access); }
 void Member::take(const StoreAnswer& answer, Turn& turn) { decider_->on_store(answer, turn); }
 void Member::take(const NfsClients& own, Turn&) { target_->on_nfs_clients(own); }
 void Member::take(const LocksReleased& answer, Turn& turn) { target_->on_locks(answer, turn); }
 void Member::take(const PowerSeen& answer, Turn& turn) {
-  if (!decider_->guard().on_power(answer, turn.now.at)) bmcs_->on_power(answer, turn);
+  if (!decider_->others().on_power(answer, turn.now.at)) bmcs_->on_power(answer, turn);
 }
 void Member::take(const PowerOffTaken& taken, Turn& turn) { decider_->on_power_off(taken, turn); }
 
@@ -851,6 +867,16 @@ const MigrationPlanner& Member::migration_planner() const {
 TargetPlan Member::plan_migration(TargetQuery query, Instant now) const {
   return target_->migrations().plan_targets(std::move(query), now);
 }
+
+const ArrivalReply* Member::arrival_reply(GuestId guest) const {
+  return target_->foreign_targets().reply(guest);
+}
+
+const GuestEntry* Member::foreign_offer(GuestId guest) const {
+  return target_->incoming_copies().offer_of(guest);
+}
+
+std::set<std::string> Member::wanted_authorities() const { return target_->wanted_authorities(); }
 
 Link Member::migration_link(HostId to, Instant now) const {
   return target_->migrations().routes().choose_link(to, std::nullopt, now);

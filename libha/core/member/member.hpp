@@ -211,6 +211,12 @@ class Member {
   const MigrationPlanner& migration_planner() const;
   TargetPlan plan_migration(TargetQuery query, Instant now) const;
   Link migration_link(HostId to, Instant now) const;
+  // To the guest's last AskForArrival; nullptr: none yet.
+  const ArrivalReply* arrival_reply(GuestId guest) const;
+  // The record of a guest that is about to arrive here from another domain; nullptr: none.
+  const GuestEntry* foreign_offer(GuestId guest) const;
+  // The CAs of other domains' hosts that migrations wait for, until MigrationTrust names them.
+  std::set<std::string> wanted_authorities() const;
   // Why step() would refuse this request now; empty: it would be queued.
   std::string why_refused(const MigrateGuest& request, Now now) const;
   // libvirt's last report of a guest on this host; nullptr: it knows none.
@@ -238,6 +244,10 @@ class Member {
   void take(const OtherLevel& seen, Turn& turn);
   void take(const WardRequest& request, Turn& turn);
   void take(const GuardianReply& reply, Turn& turn);
+  void take(const ArrivalRequest& request, Turn& turn);
+  void take(const ArrivalReply& reply, Turn& turn);
+  void take(const AskForArrival& question, Turn& turn);
+  void take(const MigrationTrust& trust, Turn& turn);
   void take(const Load& load, Turn& turn);
   void take(const BmcIdentified& bmc, Turn& turn);
   void take(const OutletAnswer& answer, Turn& turn);

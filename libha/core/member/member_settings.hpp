@@ -13,7 +13,7 @@
 #include "libha/core/model/outlets.hpp"
 #include "libha/core/model/target_settings.hpp"
 #include "libha/core/placement/placing.hpp"
-#include "libha/core/site/guard.hpp"
+#include "libha/core/site/other_domains.hpp"
 
 namespace wardom::core {
 

@@ -147,7 +147,7 @@ void add_left_behind_problems(std::vector<Problem>& list, const Board& board,
   if ((!maintained && !evacuated) || !board.unknown_cell().empty()) return;
   for (const auto& [guest, seen] : target.all_seen()) {
     const auto facts = board.guests().find(guest);
-    if (!has_process(seen.running) ||
+    if (!has_process(seen.running) || open_copy(target.table(), guest) != nullptr ||
         (facts != board.guests().end() && protecting_claim(facts->second) != nullptr))
       continue;
     list.push_back({"unprotected-guest-stays"_problem,

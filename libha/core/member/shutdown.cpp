@@ -47,6 +47,7 @@ void Shutdown::on_daemon_stops(const Leaving& leaving, std::uint64_t beats_sent,
 // that it leaves.
 void Shutdown::tick(std::uint64_t beats_sent, Turn& turn) {
   if (!daemon_stops_ || leaving_ || !lease_.ready() || !target_.loaded() || target_.busy()) return;
+  if (std::ranges::any_of(target_.table().incoming, &IncomingCopy::is_open)) return;
   leaving_ = std::ranges::none_of(target_.table().guests, [&](const GuestEntry& entry) {
     return is_active(entry.phase) && entry.holder == lease_.incarnation() &&
            (entry.wanted == Wanted::running || entry.parting);

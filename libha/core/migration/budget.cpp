@@ -18,6 +18,8 @@ MigrationLoad::MigrationLoad(const Board& board, const Decision* decision) {
           board.verdict_on(host, entry.holder) == nullptr)
         add({entry.guest, host, entry.hand_over->other});
   if (decision == nullptr) return;
+  for (const auto& bid : decision->bids)
+    if (bid.is_live()) add({bid.guest, bid.from, bid.to});
   for (const auto& one : decision->assignments)
     if (one.cause == Cause::migrate) add({one.guest, one.from, one.target, one.link});
 }

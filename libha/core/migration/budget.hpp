@@ -30,7 +30,8 @@ enum class Budget : std::uint8_t { source, target, link };
 class MigrationLoad {
  public:
   MigrationLoad() = default;
-  // Open assignments, and hand-overs that a source has not ended yet. `decision` may be nullptr.
+  // Open assignments and bids, and hand-overs that a source has not ended yet. `decision` may be
+  // nullptr.
   MigrationLoad(const Board& board, const Decision* decision);
 
   // Replaces an earlier job of the same guest.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "libha/core/base/host_text.hpp"
 #include "libha/core/health/health_brakes.hpp"
 #include "libha/core/health/health_summary.hpp"
 #include "libha/core/health/health_view.hpp"
@@ -75,6 +76,29 @@ std::vector<Seeker> group_on(HostId host, const Seeker& seeker, const Board& boa
 
 bool is_for_health(const Exclusion& no) {
   return no.reason == Reason::evacuating || no.reason == Reason::ill;
+}
+
+std::string to_text(const Exclusion& no) {
+  const auto host = host_text(no.host) + " ";
+  switch (no.reason) {
+    case Reason::maintenance:
+      return host + "is in maintenance";
+    case Reason::down:
+    case Reason::link_down:
+      return host + "is " + to_text(no.state);
+    case Reason::evacuating:
+      return host + "is being evacuated";
+    case Reason::placement:
+      return host + no.text;
+    case Reason::unknown_host:
+    case Reason::certificates:
+    case Reason::not_in_directory:
+    case Reason::unready:
+    case Reason::ill:
+    case Reason::kept_for_restart:
+      break;
+  }
+  return host + "takes no guests now";
 }
 
 // ---- hosts --------------------------------------------------------------------------------------

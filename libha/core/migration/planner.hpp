@@ -39,6 +39,8 @@ struct Exclusion {
   std::string text{};                   // and its words, which complete "host 3 ..."
 };
 bool is_for_health(const Exclusion& no);
+// "host 3 is in maintenance"
+std::string to_text(const Exclusion& no);
 
 struct TargetQuery {
   const GuestEntry& guest;

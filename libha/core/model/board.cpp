@@ -172,6 +172,14 @@ void Board::find_sources() {
       if (takeover.stands && !taken.here && !decisions_.contains(taken.from) &&
           !archives_.contains(taken.from))
         sources.insert(taken.from);
+  for (const auto& bid : leading->bids)
+    if (bid.is_live() && !decisions_.contains(bid.from) && !archives_.contains(bid.from))
+      sources.insert(bid.from);
+  // What was read for a bid is older than the source's yield.
+  for (HostId host : sources)
+    for (const auto& entry : table(host).record.guests)
+      if (entry.hand_over && has(entry.hand_over->other) && !entry.hand_over->done)
+        want_table(host);
   if (sources == sources_) return;
   for (HostId host : sources_)
     if (!sources.contains(host) && !decisions_.contains(host) && !archives_.contains(host))
@@ -576,6 +584,12 @@ Lead Board::newest_decision() const {
   return lead;
 }
 
+const GuestEntry* Board::offered_for(const Bid& bid) const {
+  for (const auto& entry : table(bid.from).record.guests)
+    if (entry.guest == bid.guest && is_handed_to(entry, bid.to, bid.generation)) return &entry;
+  return nullptr;
+}
+
 Origin Board::origin_of(const Claim& claim) const {
   const auto* said = decisions_.contains(claim.host) ? nullptr : last_said();
   if (said != nullptr)
@@ -610,14 +624,21 @@ void Board::add_taken(const Decision& leading, std::map<GuestId, GuestFacts>& al
         given_up.held_before = {};
         given_up.parting = false;
         given_up.anew = Anew::no;
-        given_up.hand_over.reset();
+        const bool sent_here = taken.bid != BidNumber{} && is_sent(entry) &&
+                               has(entry.hand_over->other);
+        if (sent_here)
+          given_up.hand_over->generation = taken.as.next();
+        else
+          given_up.hand_over.reset();
         given_up.home = {};
         given_up.recovered_from = kNoHost;
         given_up.recovery = {};
-        if (entry.away.from == kNoHost) given_up.away = {taken.from, taken.bid != BidNumber{}};
+        if (entry.away.from == kNoHost && !sent_here)
+          given_up.away = {taken.from, taken.bid != BidNumber{}};
         if (has(given_up.away.from)) given_up.away = {};
-        given_up.reason = taken.bid == BidNumber{} ? "its whole domain is dead"
-                                                   : "its domain has no place for it";
+        if (!sent_here)
+          given_up.reason = taken.bid == BidNumber{} ? "its whole domain is dead"
+                                                     : "its domain has no place for it";
         auto& facts = all[entry.guest];
         facts.claims.push_back({taken.from, &given_up});
         facts.top = std::max(facts.top, taken.as);
@@ -644,6 +665,7 @@ void Board::add_ceded(const Decision& leading, std::map<GuestId, GuestFacts>& al
     theirs.holder = {std::numeric_limits<std::uint64_t>::max(), {}};
     theirs.held_before = theirs.generation;  // whatever its phase, it is known there
     theirs.hand_over.reset();
+    theirs.away = {};
     found->second.claims.push_back({ceded.to, &theirs});
     found->second.top = theirs.generation;
   }

@@ -215,6 +215,8 @@ class Board {
   bool has_last_word(HostId host) const;
   // Of a claim as guests() has it, which may be of a guest that was taken over from another domain.
   Origin origin_of(const Claim& claim) const;
+  // The source's entry for a live bid; nullptr: it is not read, or offers the guest no more.
+  const GuestEntry* offered_for(const Bid& bid) const;
   // Valid until the next on_read().
   const std::map<GuestId, GuestFacts>& guests() const;
 
@@ -252,7 +254,7 @@ class Board {
   std::map<HostId, std::pair<Owner, LockVersion>> given_up_;  // the newest word of each host
   LockWord lock_;
   std::vector<HostId> proposers_;
-  std::set<HostId> sources_;  // of other domains, whose tables have guests that were taken over
+  std::set<HostId> sources_;  // of other domains, with guests that were taken over or bid for
   std::map<HostId, Retirement> retirements_;
   std::set<HostId> archives_;
   std::set<HostId> recorders_;

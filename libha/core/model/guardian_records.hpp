@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <variant>
 #include <vector>
 
 #include "libha/core/base/ids.hpp"
@@ -34,8 +33,6 @@ struct GuardianReply {
   bool could_take_over{false};  // it decides, and nothing shows a fault of its storage
   friend bool operator==(const GuardianReply&, const GuardianReply&) = default;
 };
-
-using GuardianMessage = std::variant<WardRequest, GuardianReply>;
 
 // Whether a takeover would help the guests of a host.
 enum class GuestDisks : std::uint8_t { work = 0, lost = 1, no_guest = 2 };

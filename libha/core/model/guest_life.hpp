@@ -93,6 +93,23 @@ inline bool is_tombstone(const GuestEntry& entry) {
   return records_nothing(entry) && !never_held(entry);
 }
 
+// Its source offers it for that migration, or has sent it.
+inline bool is_handed_to(const GuestEntry& entry, HostId target, Generation generation) {
+  return entry.phase != GuestPhase::claimed_incoming && entry.hand_over &&
+         entry.hand_over->other == target && entry.hand_over->generation == generation;
+}
+// All of it has arrived at `hand_over->other`, and nothing of it is left here.
+inline bool is_sent(const GuestEntry& entry) {
+  return entry.phase == GuestPhase::yielded && entry.hand_over && entry.hand_over->done;
+}
+
+// nullptr: that host takes in no copy of the guest from another domain.
+inline const IncomingCopy* open_copy(const HostTable& table, GuestId guest) {
+  for (const auto& copy : table.incoming)
+    if (copy.guest == guest && copy.is_open()) return &copy;
+  return nullptr;
+}
+
 // Such a fence of its holder lets the guest start elsewhere. Pacemaker's guests need a verdict.
 bool is_ended_by(const GuestEntry& entry, const StorageFence& fence);
 

@@ -16,6 +16,7 @@
 #include "libha/core/base/step.hpp"
 #include "libha/core/base/time.hpp"
 #include "libha/core/base/volume_fault.hpp"
+#include "libha/core/model/arrival_messages.hpp"
 #include "libha/core/model/balance.hpp"
 #include "libha/core/model/balance_records.hpp"
 #include "libha/core/model/guest_change.hpp"
@@ -322,6 +323,18 @@ struct MigrateGuest {
   MigrationSpec spec{};
   std::vector<HostId> other_targets{};  // for further attempts, in the order of preference
 };
+// Asks another domain whether it would take the guest. Member::arrival_reply() has its answer.
+struct AskForArrival {
+  GuestId guest;
+  HostId target;
+  ArrivalRequest::Kind kind{ArrivalRequest::Kind::named};
+};
+// The CAs that this host's QEMU trusts, as PEM.
+struct MigrationTrust {
+  std::string own;                  // as HostTable::authority
+  std::vector<std::string> others;  // of Member::wanted_authorities()
+  friend bool operator==(const MigrationTrust&, const MigrationTrust&) = default;
+};
 // Ends the guest's migration from this host, queued or begun, unless the guest has switched.
 struct CancelMigration {
   Ticket request;
@@ -441,9 +454,12 @@ using Input =
                  HypervisorSilent, PostCopyAdvanced, HostHealth, HostDemand, BalanceAdvice,
                  BalancePlanned, Leaving, UnrecordedDefinition, GuestProbed, StoreAccess,
                  StoreAnswer, DisksWaiting, NfsClients, LocksReleased, OwnersRead, TablesRecalled,
-                 WardRequest, GuardianReply>;
+                 WardRequest, GuardianReply, ArrivalRequest, ArrivalReply, AskForArrival,
+                 MigrationTrust>;
 
 // ---- orders -------------------------------------------------------------------------------------
+
+using DomainMessage = std::variant<WardRequest, GuardianReply, ArrivalRequest, ArrivalReply>;
 
 struct WriteBallot {
   Ticket ticket;
@@ -566,7 +582,7 @@ struct Orders {
   std::vector<WriteTable> tables;
   std::vector<Beat> beats;  // the newest content; the runtime sends it to all members on both links
   std::vector<BeatWord> words;  // to each addressee of those beats
-  std::vector<GuardianMessage> guardian_messages;  // by datagram, on both links
+  std::vector<DomainMessage> domain_messages;  // by datagram, on both links
   std::vector<Publish> publish;
   std::vector<Grants> extends;
   std::vector<Vote> votes;
@@ -603,7 +619,7 @@ struct Orders {
     visit(tables);
     visit(beats);
     visit(words);
-    visit(guardian_messages);
+    visit(domain_messages);
     visit(publish);
     visit(extends);
     visit(votes);

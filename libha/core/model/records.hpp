@@ -349,6 +349,8 @@ struct Assignment {
   RecoveryId recovery;
   std::int32_t priority{0};
   std::optional<Link> link{};  // of a migration, from format level 2 on
+  // A migration to another domain, whose hosts' boots are unknown here. Level 4.
+  bool leaves_domain() const { return cause == Cause::migrate && target_incarnation.is_none(); }
   friend bool operator==(const Assignment&, const Assignment&) = default;
 };
 
@@ -462,6 +464,11 @@ struct Bid {
   BidNumber number;
   DomainId domain;  // whose guest it is
   GuestId guest;
+  // From format level 4 on: the migration that is to bring it, as its domain has assigned that.
+  HostId from{};
+  HostId to{};  // kNoHost: the guest does not run
+  Generation generation{};
+  bool is_live() const { return to != kNoHost; }
   friend bool operator==(const Bid&, const Bid&) = default;
 };
 
@@ -729,6 +736,7 @@ struct GuestEntry : GuestWishes {
   Instant defined_at{};           // when `holder` saw that change, on its clock; level 3
   bool broke_apart{false};        // until the shutdown of the domain stopped it; level 4
   Away away{};
+  std::optional<Failure> failed_by{};  // under Pacemaker, until it runs again; level 4
   friend bool operator==(const GuestEntry&, const GuestEntry&) = default;
 };
 
@@ -762,6 +770,31 @@ struct GuestFinding {
 inline constexpr std::size_t kMaxGuestFindings = 64;  // of one host
 inline constexpr std::size_t kMaxSilences = 64;       // of one host
 
+// The paused QEMU that a migration from another domain makes on its target. It is no claim, and no
+// record of its guest (core/guests/incoming_copies.hpp). Level 4.
+struct IncomingCopy {
+  enum class State : std::uint8_t {
+    preparing = 0,
+    ready = 1,      // the source may send
+    receiving = 2,  // the hook has let one migration in
+    claimed = 3,    // the guest is this domain's now, and the QEMU belongs to this host's claim
+    resumed = 4,
+    ended = 5  // no QEMU is left
+  };
+  GuestId guest;
+  HostId from;
+  Generation generation;  // of the migration in its source's domain
+  BidNumber bid;
+  Incarnation holder;
+  State state{State::preparing};
+  bool ran{false};       // somebody has resumed it out of turn
+  std::string reason{};  // why it has ended, for people
+  bool is_open() const { return state < State::claimed; }
+  friend bool operator==(const IncomingCopy&, const IncomingCopy&) = default;
+};
+inline constexpr std::size_t kMaxIncomingCopies = 2 * kMaxBids;
+inline constexpr std::size_t kMaxAuthorityBytes = 4096;
+
 // Everything that a host owns or has claimed. The incarnation stands in the cell's header.
 struct HostTable {
   std::vector<GuestEntry> guests;
@@ -787,6 +820,10 @@ struct HostTable {
   std::vector<NfsClient> nfs_clients{};
   std::vector<LockRelease> lock_releases{};
   std::uint8_t newest_setting_tag{0};  // that its writer obeys
+  std::vector<IncomingCopy> incoming{};  // each guest once
+  // The CA of its certificate for migrations, as PEM, where `tls-setup` has made that and the
+  // cluster has other domains.
+  std::string authority{};
   friend bool operator==(const HostTable&, const HostTable&) = default;
 };
 

@@ -74,12 +74,17 @@ std::vector<Candidate> Capacity::candidates(Instant now, bool include_maintenanc
   }
   const auto& guests = board_.guests();
   std::set<std::pair<GuestId, HostId>> assigned;
-  for (const auto& assignment : open_assignments()) {
+  for (const auto& assignment : decided().assignments) {
     auto* target = find(assignment.target);
     const auto facts = guests.find(assignment.guest);
     if (target == nullptr || facts == guests.end() || facts->second.newest() == nullptr) continue;
     promise(*target, *facts->second.newest()->entry);
     assigned.emplace(assignment.guest, assignment.target);
+  }
+  for (const auto& bid : decided().bids) {
+    const auto* entry = board_.offered_for(bid);
+    if (auto* target = find(bid.to); target != nullptr && entry != nullptr)
+      promise(*target, *entry);
   }
   for (const auto& [guest, facts] : guests) {
     const auto* newest = facts.newest();
@@ -94,10 +99,10 @@ std::vector<Candidate> Capacity::candidates(Instant now, bool include_maintenanc
   return fit;
 }
 
-const std::vector<Assignment>& Capacity::open_assignments() const {
-  static const std::vector<Assignment> kNone;
+const Decision& Capacity::decided() const {
+  static const Decision kNone;
   const auto* leading = deciding_ ? &cell_.wanted() : board_.leading_decision();
-  return leading == nullptr ? kNone : leading->assignments;
+  return leading == nullptr ? kNone : *leading;
 }
 
 std::optional<std::uint32_t> Capacity::measured_cpu(GuestId guest) const {
@@ -128,7 +133,8 @@ const GuestGroups& Capacity::groups() const {
   if (std::exchange(groups_of_, revisions) == revisions) return groups_;
   groups_ = {};
   std::map<GuestId, HostId> targets;
-  for (const auto& assignment : open_assignments()) targets[assignment.guest] = assignment.target;
+  for (const auto& assignment : decided().assignments)
+    targets[assignment.guest] = assignment.target;
   for (const auto& [guest, facts] : board_.guests()) {
     const auto* newest = facts.newest();
     if (newest == nullptr || newest->entry->xml.empty()) continue;
@@ -170,7 +176,8 @@ Occupancy Capacity::occupancy(const std::vector<HostId>& emptied, Instant now) c
   for (const HostId host : evidence_.members())
     if (board_.in_maintenance(host)) hosts.insert(host);
   std::map<GuestId, HostId> targets;
-  for (const auto& assignment : open_assignments()) targets[assignment.guest] = assignment.target;
+  for (const auto& assignment : decided().assignments)
+    targets[assignment.guest] = assignment.target;
   occupancy.guests.reserve(board_.guests().size());
   for (const auto& [guest, facts] : board_.guests()) {
     if (!kept_running_by_wardom(facts)) continue;

@@ -82,7 +82,7 @@ class Capacity {
   bool has_spare_room(const std::vector<HostId>& emptied, Instant now) const;
 
  private:
-  const std::vector<Assignment>& open_assignments() const;
+  const Decision& decided() const;
   std::optional<std::uint32_t> measured_cpu(GuestId guest) const;
   void count_cpu(Candidate& host, const GuestEntry& entry, Instant now) const;
 

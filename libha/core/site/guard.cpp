@@ -19,6 +19,13 @@ constexpr Duration kAskAgainInterval = std::chrono::milliseconds{250};
 
 std::string domain_text(DomainId domain) { return "domain " + std::to_string(domain.value); }
 
+// The guest has since returned to the domain of `origin`, by way of a third one, and left it again.
+bool is_outdated(const TakenGuest& taken, const Decision& origin) {
+  return taken.here && std::ranges::any_of(origin.ceded, [&](const CededGuest& ceded) {
+           return ceded.guest == taken.guest && ceded.generation > taken.as;
+         });
+}
+
 }  // namespace
 
 void Guard::on_ready(const VolumeReady& ready) {
@@ -28,91 +35,38 @@ void Guard::on_ready(const VolumeReady& ready) {
   rest();
 }
 
-void Guard::on_stall(Instant now, Duration length) {
-  for (auto& [domain, seen] : others_) seen.on_stall(now, length);
-}
-
 void Guard::pause(Instant now) {
-  auto timed = std::exchange(others_, {});
-  rest();
-  if (evidence_.resumes(now)) others_ = std::move(timed);
+  forget_wards();
+  others_.end_sessions();
+  wait_to_resume(now);
 }
 
 void Guard::wait_to_resume(Instant now) {
-  if (!evidence_.resumes(now)) others_.clear();
-}
-
-bool Guard::on_read(const CellsRead& read, Instant now) {
-  for (auto& [domain, seen] : others_)
-    if (seen.on_read(read, now)) return true;
-  return false;
+  if (!evidence_.resumes(now)) others_.close_all();
 }
 
 bool Guard::on_request(const WardRequest& request, Instant now) {
-  const auto domain = domain_of(request.from);
-  if (!domain || !requests_.is_new(request)) return false;
-  if (const auto seen = others_.find(*domain); seen != others_.end())
-    seen->second.on_request(request, now);
+  const auto domain = others_.domain_of(request.from);
+  if (!domain || !requests_.is_new(request.from, request.incarnation, request.at)) return false;
+  if (auto* seen = others_.find(*domain)) seen->on_request(request, now);
   return true;
 }
 
-bool Guard::can_time(HostId host, Instant now) const {
-  const auto domain = domain_of(host).value_or(DomainId{});
-  const auto* seen = known(domain);
+bool Guard::could_take_over(HostId host, Instant now) const {
+  const auto domain = others_.domain_of(host).value_or(DomainId{});
+  const auto* seen = others_.find(domain);
   const auto ward = wards_.find(domain);
   return std::ranges::count(settings_.wards, domain) != 0 && seen != nullptr &&
          ward != wards_.end() && !ward->second.obstacle && seen->leases_can_expire(now) &&
-         wards_must_ask(evidence_, board_);
-}
-
-bool Guard::on_power(const PowerSeen& answer, Instant now) {
-  return std::ranges::any_of(others_, [&](auto& one) { return one.second.on_power(answer, now); });
-}
-
-bool Guard::on_outlets(const OutletAnswer& answer, Instant now) {
-  return std::ranges::any_of(others_,
-                             [&](auto& one) { return one.second.on_outlets(answer, now); });
-}
-
-void Guard::on_bmc_guid(HostId host, const Bits128& guid) {
-  for (auto& [domain, seen] : others_) seen.on_bmc_guid(host, guid);
-}
-
-void Guard::poll_power(Turn& turn) {
-  std::set<HostId> needed;
-  for (const auto domain : std::exchange(needs_proof_, {}))
-    if (const auto seen = others_.find(domain); seen != others_.end())
-      wake_at(seen->second.poll_power(needed, turn));
-  for (const HostId host : std::exchange(sessions_, needed))
-    if (!needed.contains(host)) ended_sessions_.insert(host);
-  for (const HostId host : std::exchange(ended_sessions_, {}))
-    turn.orders.release_bmcs.push_back(host);
-}
-
-// A host that cannot read this domain could neither take it over, nor learn what it has taken.
-Level Guard::level_of_neighbours(Level most, Turn& turn) {
-  auto neighbours = settings_.wards;
-  neighbours.push_back(settings_.guardian);
-  older_.clear();
-  Level lowest = most;
-  for (const auto domain : neighbours) {
-    auto* seen = other(domain, turn.now.at);
-    if (seen == nullptr) continue;
-    seen->read(true, turn);
-    wake_at(turn.now.at + kWatchInterval);
-    const auto oldest = seen->oldest_reader(most);
-    if (oldest && oldest->level < most) older_[domain] = *oldest;
-    lowest = std::min(lowest, oldest ? oldest->level : Level{});
-  }
-  return lowest;
+         wards_must_ask(evidence_, board_) && !overflow_.lacks_room(domain);
 }
 
 void Guard::rest() {
-  ended_sessions_.merge(sessions_);
-  sessions_.clear();
-  needs_proof_.clear();
-  older_.clear();
-  others_.clear();
+  others_.close_all();
+  forget_wards();
+}
+
+void Guard::forget_wards() {
   wards_.clear();
   overflow_.rest();
   gone_since_.clear();
@@ -120,31 +74,16 @@ void Guard::rest() {
   next_ = Instant::never();
 }
 
-OtherDomain* Guard::other(DomainId domain, Instant now) {
-  const auto hosts = settings_.others.find(domain);
-  if (hosts == settings_.others.end()) return nullptr;
-  const auto [found, fresh] = others_.try_emplace(domain, domain, hosts->second, settings_.devices,
-                                                  settings_.own, evidence_.timing(), me_);
-  if (fresh)
-    found->second.on_observer(evidence_.observer_fit(), wards_must_ask(evidence_, board_), now);
-  return &found->second;
-}
-
-const OtherDomain* Guard::known(DomainId domain) const {
-  const auto found = others_.find(domain);
-  return found == others_.end() ? nullptr : &found->second;
-}
-
 bool Guard::has_bid(const Decision& said) const {
-  const auto* seen = said.seeks.empty() ? nullptr : known(settings_.guardian);
+  const auto* seen = said.seeks.empty() ? nullptr : others_.find(settings_.guardian);
   return seen != nullptr && overflow_.has_bid(settings_.guardian, *seen, said);
 }
 
 void Guard::offer(OwnCell<Decision>& cell, std::vector<GuestId> unplaced, bool certain,
                   Turn& turn) {
   if (settings_.guardian == DomainId{}) unplaced.clear();
-  overflow_.give(cell, std::move(unplaced), settings_.guardian, known(settings_.guardian), certain,
-                 turn);
+  overflow_.give(cell, std::move(unplaced), settings_.guardian, others_.find(settings_.guardian),
+                 certain, turn);
 }
 
 void Guard::note_company(bool able, Instant now) {
@@ -179,11 +118,11 @@ Generation Guard::counted_here(const TakenGuest& taken) const {
 // word of its decider was read after this domain's lock had gone on.
 void Guard::look_back(OwnCell<Decision>& cell, Turn& turn) {
   const auto guardian = cell.wanted().guardian;
-  auto* seen = other(guardian, turn.now.at);
+  auto* seen = others_.open(guardian, turn.now.at);
   if (seen == nullptr) return;
   const auto now = turn.now.at;
   if (!look_back_) look_back_ = LookBack{now, now};
-  if (now - look_back_->began > volume_patience(evidence_.timing())) needs_proof_.insert(guardian);
+  if (now - look_back_->began > volume_patience(evidence_.timing())) others_.need_proof(guardian);
   auto& since = look_back_->since;
   wake_at(now + kAskAgainInterval);
   seen->read(true, turn);
@@ -213,13 +152,18 @@ void Guard::look_back(OwnCell<Decision>& cell, Turn& turn) {
     if (takeover.domain != settings_.own) continue;
     if (!takeover.stands && !over) return again();
     for (const auto& taken : takeover.guests)
-      ceded.push_back({taken.guest, counted_here(taken), guardian, board.lead().host, taken.here,
-                       taken.bid});
+      if (!is_outdated(taken, cell.wanted()))
+        ceded.push_back({taken.guest, counted_here(taken), guardian, board.lead().host, taken.here,
+                         taken.bid});
   }
   auto& mine = cell.change();
   for (const auto& one : ceded) {
     std::erase_if(mine.ceded, [&](const CededGuest& old) { return old.guest == one.guest; });
     mine.ceded.push_back(one);
+    // Its disk may be newer than a copy that waits in another domain.
+    std::erase_if(mine.assignments, [&](const Assignment& open) {
+      return open.guest == one.guest && open.leaves_domain();
+    });
     // It may have been the guardian's own before, and found no place here in time. A third domain's
     // stays listed: that one is to find it here.
     for (auto& takeover : mine.takeovers)
@@ -242,8 +186,7 @@ void Guard::tick(OwnCell<Decision>& cell, bool armed, std::set<GuestId> unplaced
   left_out_by_ = turn.now.at - asked_at_.value_or(turn.now.at) > evidence_.timing().feed_window
                      ? member_that_leaves_out(evidence_, board_)
                      : kNoHost;
-  for (auto& [domain, seen] : others_)
-    seen.on_observer(evidence_.observer_fit(), asked, turn.now.at);
+  others_.on_observer(asked, turn.now.at);
   if (cell.wanted().looks_back) return look_back(cell, turn);
   if (cell.wanted().guardian != settings_.guardian) cell.change().guardian = settings_.guardian;
   std::set<DomainId> theirs, ours;
@@ -251,19 +194,21 @@ void Guard::tick(OwnCell<Decision>& cell, bool armed, std::set<GuestId> unplaced
   for (const auto& one : cell.wanted().takeovers) ours.insert(one.domain);
   for (const auto domain : theirs) settle_ceded(domain, cell, turn);
   for (const auto domain : settings_.wards) ours.insert(domain);
-  const auto unguarded = [&](const Bid& bid) { return !ours.contains(bid.domain); };
+  const auto unguarded = [&](const Bid& bid) {
+    return !bid.is_live() && !ours.contains(bid.domain);
+  };
   const auto& bids = cell.wanted().bids;
   if (std::any_of(bids.begin(), bids.end(), unguarded))
     std::erase_if(cell.change().bids, unguarded);
   for (const auto domain : ours) watch(domain, cell, armed, room, turn);
   auto* guardian =
-      cell.wanted().seeks.empty() ? nullptr : other(settings_.guardian, turn.now.at);
+      cell.wanted().seeks.empty() ? nullptr : others_.open(settings_.guardian, turn.now.at);
   if (guardian != nullptr) wake_at(overflow_.await_bids(*guardian, turn));
 }
 
 void Guard::watch(DomainId domain, OwnCell<Decision>& cell, bool armed, const FindRoom& room,
                   Turn& turn) {
-  auto* seen = other(domain, turn.now.at);
+  auto* seen = others_.open(domain, turn.now.at);
   if (seen == nullptr) return;
   auto& ward = wards_[domain];
   const auto now = turn.now.at;
@@ -278,7 +223,8 @@ void Guard::watch(DomainId domain, OwnCell<Decision>& cell, bool armed, const Fi
   };
   const auto& wards = settings_.wards;
   const bool guarded = std::find(wards.begin(), wards.end(), domain) != wards.end();
-  if (armed && guarded) needs_proof_.insert(domain);
+  if (armed && guarded) others_.need_proof(domain);
+  if (armed && guarded && !seen->life().empty()) overflow_.check_room(domain, *seen, room, now);
   if (!armed || !guarded)
     overflow_.drop_bids(domain, cell);
   else if (!seen->life().empty())
@@ -449,7 +395,7 @@ void Guard::take(Ward& ward, OtherDomain& seen, OwnCell<Decision>& cell, std::si
   }
   takeover.guests = guests_to_take(ward, seen, cell.wanted().takeovers);
   takeover.stands = true;
-  overflow_.drop_bids(domain, cell);
+  std::erase_if(cell.change().bids, [&](const Bid& bid) { return bid.domain == domain; });
   // What it had taken over of this domain's is this domain's again, and so is what it had not taken
   // yet. What was there and is not wanted stays its own.
   const auto& theirs = seen.board().decision(seen.board().newest_decision().host).record.takeovers;
@@ -477,6 +423,7 @@ void Guard::settle_taken(DomainId domain, OtherDomain& seen, OwnCell<Decision>& 
   const auto arrived = [&](const TakenGuest& taken) {
     const auto* record = known_of(taken);
     return record != nullptr && record->host != taken.from && had_by(*record->entry) > taken.as &&
+           record->entry->phase != GuestPhase::claimed_incoming &&
            (board_.has(record->host) || record->entry->phase == GuestPhase::holding);
   };
   const auto assigned = [&](const TakenGuest& taken) {
@@ -521,28 +468,32 @@ void Guard::settle_taken(DomainId domain, OtherDomain& seen, OwnCell<Decision>& 
     mine.ceded.insert(mine.ceded.end(), home.begin(), home.end());
   }
   const auto noted = [&](const TakenGuest& taken) {
+    if (is_outdated(taken, *leading)) return true;
     return taken.here && std::any_of(leading->ceded.begin(), leading->ceded.end(),
                                      [&](const CededGuest& ceded) {
                                        return ceded.guest == taken.guest && ceded.there &&
                                               ceded.bid == taken.bid;
                                      });
   };
-  const auto over = [&](const Takeover& one) {
-    return concerns(one) && leading->version > one.version &&
-           std::all_of(one.guests.begin(), one.guests.end(), noted);
+  const auto is_told = [&](const Takeover& one) {
+    return concerns(one) && leading->version > one.version;
   };
+  for (std::size_t i = 0; i < all.size(); ++i)
+    if (is_told(all[i]) && std::ranges::any_of(all[i].guests, noted))
+      std::erase_if(cell.change().takeovers[i].guests, noted);
+  const auto over = [&](const Takeover& one) { return is_told(one) && one.guests.empty(); };
   if (std::any_of(all.begin(), all.end(), over)) std::erase_if(cell.change().takeovers, over);
 }
 
 // What was ceded, and whether a host there has had it. What is not on that domain's list any more
 // it has left to this one, or it is forgotten when nothing here tells of it.
 void Guard::settle_ceded(DomainId domain, OwnCell<Decision>& cell, Turn& turn) {
-  auto* seen = other(domain, turn.now.at);
+  auto* seen = others_.open(domain, turn.now.at);
   if (seen == nullptr) return;
   wake_at(seen->poll_words(turn.now.at));
   const auto on_its_way = [&](const CededGuest& one) { return one.domain == domain && !one.there; };
   const bool awaited = std::ranges::any_of(cell.wanted().ceded, on_its_way);
-  if (awaited) needs_proof_.insert(domain);
+  if (awaited) others_.need_proof(domain);
   seen->read(awaited, turn);
   wake_at(overflow_.ask_back(domain, *seen, cell, counted_by_clock(me_.late_writes), turn));
   const auto* leading = seen->word();
@@ -578,12 +529,6 @@ void Guard::settle_ceded(DomainId domain, OwnCell<Decision>& cell, Turn& turn) {
   if (std::any_of(all.begin(), all.end(), over)) std::erase_if(cell.change().ceded, over);
 }
 
-std::optional<DomainId> Guard::domain_of(HostId host) const {
-  for (const auto& [domain, hosts] : settings_.others)
-    if (std::ranges::binary_search(hosts, host)) return domain;
-  return std::nullopt;
-}
-
 // The confirmation is not stored: a takeover that follows from it is. If the decider changes before
 // that, the problem returns.
 void Guard::confirm_dead(const OperatorAsk& command, bool armed, Turn& turn) {
@@ -591,17 +536,18 @@ void Guard::confirm_dead(const OperatorAsk& command, bool armed, Turn& turn) {
     turn.orders.operator_answers.push_back(
         {command.from, command.request, exit_code, host_text(command.host) + text});
   };
-  const auto seen = others_.find(domain_of(command.host).value_or(DomainId{}));
-  if (seen == others_.end())
+  const auto domain = others_.domain_of(command.host).value_or(DomainId{});
+  auto* seen = others_.find(domain);
+  if (seen == nullptr)
     return answer(kRefused, " is of a domain that this one does not wait for; run this on a host "
                             "of that domain, or of its guardian");
   if (!armed)
     return answer(kRefused, " is not confirmed dead: this domain is disarmed; run `wardomctl arm`");
-  if (const auto refusal = seen->second.confirm_dead(command, turn.now.at))
+  if (const auto refusal = seen->confirm_dead(command, turn.now.at))
     return answer(kRefused, " is not confirmed dead: " + *refusal);
   turn.note({Severity::notice, "operator", command.host, {}, {}, Step::confirm_dead,
              "incarnation " + to_text(command.incarnation) + " was seen off, says " + command.by});
-  auto& ward = wards_[seen->first];
+  auto& ward = wards_[domain];
   if (!ward.obstacle && ward.seen_to && !ward.outdated.empty()) {
     ward.overrides_outdated = true;
     ward.seen_to = false;
@@ -622,7 +568,7 @@ void Guard::add_ceded_problems(const Decision& said, std::vector<Problem>& list)
     if (const auto* record = ceded.there ? nullptr : record_of(board_, ceded))
       waiting[ceded.domain].push_back(record->entry->name);
   for (const auto& [domain, names] : waiting) {
-    const auto* seen = known(domain);
+    const auto* seen = others_.find(domain);
     if (settings_.others.contains(domain) && (seen == nullptr || !seen->silent())) continue;
     list.push_back({"takeover-waits/ceded"_problem, {{}, names, domain}});
     if (seen != nullptr) seen->add_awaited_hosts(list);
@@ -634,17 +580,13 @@ void Guard::add_problems(const Decision& said, std::vector<Problem>& list) const
     const bool named = settings_.others.contains(said.guardian);
     list.push_back({named ? "takeover-waits"_problem : "takeover-waits/no-guardian"_problem,
                     about(said.guardian)});
-    if (const auto* seen = known(said.guardian)) seen->add_awaited_hosts(list);
+    if (const auto* seen = others_.find(said.guardian)) seen->add_awaited_hosts(list);
     return;
   }
   add_ceded_problems(said, list);
-  for (const auto& [domain, oldest] : older_)
-    if (oldest.level <= said.level)
-      list.push_back({"older-release/neighbour"_problem,
-                      about(domain),
-                      {{"other", oldest.host}, {"level", said.level.value}}});
+  others_.add_level_problems(said.level, list);
   for (const auto domain : settings_.wards) {
-    const auto* seen = known(domain);
+    const auto* seen = others_.find(domain);
     if (left_out_by_ != kNoHost)
       list.push_back({"takeover-waits/left-out"_problem, about(domain), {{"other", left_out_by_}}});
     if (seen == nullptr || !seen->silent()) continue;

@@ -15,46 +15,31 @@
 #include <string>
 #include <vector>
 
+#include "libha/core/site/other_domains.hpp"
 #include "libha/core/site/overflow.hpp"
 #include "libha/core/site/ward_replies.hpp"
 
 namespace wardom::core {
 
-struct GuardSettings {
-  DomainId own;
-  DomainId guardian;                            // of the own domain; 0: none
-  std::vector<DomainId> wards;                  // whose guardian the own domain is
-  std::map<DomainId, std::vector<HostId>> others;  // all other domains' hosts, each sorted by id
-  bool outdated_record_waits{false};            // as in Placing
-  OtherDevices devices{};                       // of the wards' and the guardian's hosts
-};
-
 class Guard {
  public:
-  // evidence, board, given: of the own domain.
-  Guard(GuardSettings settings, const Evidence& evidence, const Board& board, const Given& given)
-      : settings_(std::move(settings)),
+  // evidence, board: of the own domain.
+  Guard(OtherDomains& others, Overflow& overflow, const Evidence& evidence, const Board& board)
+      : settings_(others.settings()),
+        others_(others),
         evidence_(evidence),
         board_(board),
-        overflow_(settings_.own, board, given) {}
+        overflow_(overflow) {}
 
   void on_ready(const VolumeReady& ready);
-  void on_stall(Instant now, Duration length);
   // This host stops deciding. Where a stall is the cause, what it has timed of other domains is
   // kept for as long as it may resume under the same lock version.
   void pause(Instant now);
   void wait_to_resume(Instant now);
-  bool on_read(const CellsRead& read, Instant now);  // false: not asked for here
-  // These come to every host. false: it is repeated, or from no other domain, and gets no reply.
+  // It comes to every host. false: it is repeated, or from no other domain, and gets no reply.
   bool on_request(const WardRequest& request, Instant now);
-  bool on_power(const PowerSeen& answer, Instant now);  // false: not asked for here
-  bool on_outlets(const OutletAnswer& answer, Instant now);
-  void on_bmc_guid(HostId host, const Bits128& guid);
-  // At the end of every tick, also if this host decides no more: it has sessions to close.
-  void poll_power(Turn& turn);
-  // The newest format level up to `most` that the guardian and the wards read. While this host
-  // decides, and the domain's level may rise.
-  Level level_of_neighbours(Level most, Turn& turn);
+  // As OtherDomains::poll_power(), also if this host decides no more.
+  void poll_power(Turn& turn) { wake_at(others_.poll_power(turn)); }
 
   // At each look around; able: this host may act now.
   void note_company(bool able, Instant now);
@@ -67,8 +52,9 @@ class Guard {
   bool has_bid(const Decision& said) const;
   // As Overflow::give().
   void offer(OwnCell<Decision>& cell, std::vector<GuestId> unplaced, bool certain, Turn& turn);
-  // That host is of a ward, whose leases this host would see expire.
-  bool can_time(HostId host, Instant now) const;
+  // That host is of a ward, whose leases this host would see expire and for a guest of which this
+  // domain has room.
+  bool could_take_over(HostId host, Instant now) const;
   // It decides no more: what it knows of others' silence is timed anew when it does.
   void rest();
   // A turn begins: what is waited for says anew when.
@@ -76,9 +62,7 @@ class Guard {
   Instant next_deadline() const { return next_; }
   DomainId guardian() const { return settings_.guardian; }
 
-  // Of a host of another domain; none: it is of this one, or unknown.
-  std::optional<DomainId> domain_of(HostId host) const;
-  // Answers `host confirm-dead` about such a host, while this one decides.
+  // Answers `host confirm-dead` about a host of another domain, while this one decides.
   void confirm_dead(const OperatorAsk& command, bool armed, Turn& turn);
 
   // What it waits for, while this host decides. said: its own decision.
@@ -96,11 +80,10 @@ class Guard {
     bool overrides_outdated{false};     // a person has asked for these too
   };
 
-  OtherDomain* other(DomainId domain, Instant now);
+  void forget_wards();
   Instant drained_at(const OtherDomain& seen, Instant now) const;
   Generation counted_here(const TakenGuest& taken) const;
   void look_back(OwnCell<Decision>& cell, Turn& turn);
-  const OtherDomain* known(DomainId domain) const;
   void watch(DomainId domain, OwnCell<Decision>& cell, bool armed, const FindRoom& room,
              Turn& turn);
   void ask(DomainId domain, Ward& ward, OtherDomain& seen, OwnCell<Decision>& cell, Turn& turn);
@@ -116,15 +99,15 @@ class Guard {
   void add_ceded_problems(const Decision& said, std::vector<Problem>& list) const;
   void wake_at(Instant at) { next_ = std::min(next_, at); }
 
-  GuardSettings settings_;
+  const GuardSettings& settings_;
+  OtherDomains& others_;
   const Evidence& evidence_;
   const Board& board_;
-  Overflow overflow_;
+  Overflow& overflow_;
   VolumeReady me_;
   // The newest lock version whose owner was able to act while this host was, with no break in this
   // host's use of the volume since: not all can have been dead from then on.
   LockVersion company_;
-  std::map<DomainId, OtherDomain> others_;  // that were looked at
   std::map<DomainId, Ward> wards_;
   struct LookBack {
     Instant began;
@@ -135,10 +118,6 @@ class Guard {
   RequestFilter requests_;
   std::optional<Instant> asked_at_;    // when wards_must_ask() last held
   HostId left_out_by_;                 // if it has not for long
-  std::set<DomainId> needs_proof_;     // as of this turn
-  std::set<HostId> sessions_;          // with other domains' BMCs
-  std::set<HostId> ended_sessions_;    // to be closed, so that the next ones tell their GUIDs
-  std::map<DomainId, OtherDomain::Reader> older_;  // who keeps the format level from rising
   std::set<GuestId> unplaced_;  // as of this turn
   std::map<GuestId, Instant> gone_since_;  // to another domain, as both say
   Instant next_{Instant::never()};

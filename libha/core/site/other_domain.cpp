@@ -164,6 +164,10 @@ bool OtherDomain::on_outlets(const OutletAnswer& answer, Instant now) {
   return true;
 }
 
+bool OtherDomain::may_live(Instant now) const {
+  return !silent_ && slots_issued_ && now - *slots_issued_ <= 2 * kWatchInterval;
+}
+
 bool OtherDomain::known_since(Instant since) const {
   return board_.read_since(since) && board_.unknown_cell().empty();
 }

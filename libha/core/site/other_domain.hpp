@@ -58,6 +58,8 @@ class OtherDomain {
   const std::string& life() const { return life_; }
   bool lives() const { return lives_; }  // some slot has grown lately
   bool silent() const { return silent_; }  // every slot that can be read stands still
+  // Its slots were read a moment ago, and not all stood still.
+  bool may_live(Instant now) const;
   // While it is silent: the problems that name each host that is not known to be dead.
   void add_awaited_hosts(std::vector<Problem>& list) const;
   // The arguments of `host confirm-dead` for the first of its hosts that has ever run.

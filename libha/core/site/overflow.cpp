@@ -8,6 +8,8 @@
 namespace wardom::core {
 namespace {
 
+constexpr Duration kRoomCheckInterval = std::chrono::seconds{10};
+
 // Fast at first, since a guest waits; then ever more slowly, since none may ever have room.
 Duration pace(Duration searched) {
   return std::clamp<Duration>(searched / 8, std::chrono::milliseconds{500},
@@ -16,7 +18,7 @@ Duration pace(Duration searched) {
 
 const Bid* bid_for(const Decision& said, DomainId domain, GuestId guest) {
   const auto found = std::find_if(said.bids.begin(), said.bids.end(), [&](const Bid& bid) {
-    return bid.domain == domain && bid.guest == guest;
+    return bid.domain == domain && bid.guest == guest && !bid.is_live();
   });
   return found == said.bids.end() ? nullptr : &*found;
 }
@@ -34,16 +36,16 @@ const Decision* bids_of(const OtherDomain& guardian) {
 // What is taken over from `ward` now may stand in it.
 bool takes_more(const Takeover& one, DomainId ward, const Decision& word) {
   return one.domain == ward && one.stands && one.version < word.version &&
-         one.guests.size() + kMaxSought <= kMaxCeded;
+         one.guests.size() < kMaxCeded;
 }
+
+}  // namespace
 
 bool lists_more(DomainId ward, const Decision& word, const Decision& said) {
   return said.takeovers.size() < kMaxTakeovers ||
          std::any_of(said.takeovers.begin(), said.takeovers.end(),
                      [&](const Takeover& one) { return takes_more(one, ward, word); });
 }
-
-}  // namespace
 
 const Claim* record_of(const Board& board, const CededGuest& ceded) {
   const auto found = board.guests().find(ceded.guest);
@@ -64,6 +66,7 @@ Generation Overflow::last_of(GuestId guest) const {
 }
 
 void Overflow::rest() {
+  room_checks_.clear();
   awaiting_since_.reset();
   searches_.clear();
 }
@@ -148,7 +151,7 @@ Instant Overflow::ask_back(DomainId guardian, OtherDomain& seen, OwnCell<Decisio
 }
 
 void Overflow::drop_bids(DomainId ward, OwnCell<Decision>& cell) const {
-  const auto theirs = [&](const Bid& bid) { return bid.domain == ward; };
+  const auto theirs = [&](const Bid& bid) { return bid.domain == ward && !bid.is_live(); };
   const auto& bids = cell.wanted().bids;
   if (std::any_of(bids.begin(), bids.end(), theirs)) std::erase_if(cell.change().bids, theirs);
 }
@@ -157,8 +160,8 @@ Instant Overflow::help(DomainId ward, OtherDomain& seen, OwnCell<Decision>& cell
                        const FindRoom& room, Turn& turn) {
   const auto now = turn.now.at;
   const auto& bids = cell.wanted().bids;
-  const bool open = std::any_of(bids.begin(), bids.end(),
-                                [&](const Bid& bid) { return bid.domain == ward; });
+  const bool open = std::ranges::any_of(
+      bids, [&](const Bid& bid) { return bid.domain == ward && !bid.is_live(); });
   if (!seen.seeks() && !open) {
     searches_.erase(ward);
     return Instant::never();
@@ -179,43 +182,70 @@ Instant Overflow::help(DomainId ward, OtherDomain& seen, OwnCell<Decision>& cell
   return std::min(again, std::max(search.next_look, now + std::chrono::milliseconds{1}));
 }
 
+void Overflow::check_room(DomainId ward, OtherDomain& seen, const FindRoom& room, Instant now) {
+  if (seen.lives() || !seen.slots_issued()) {
+    room_checks_.erase(ward);
+    return;
+  }
+  const auto [found, begins] = room_checks_.try_emplace(ward, RoomCheck{now});
+  auto& check = found->second;
+  if (begins || now - check.read_from >= kRoomCheckInterval) {
+    check = {now, false, check.lacks_room};
+    seen.board().want_all();
+  }
+  if (check.done || !seen.board().read_since(check.read_from)) return;
+  std::vector<Seeker> guests;
+  for (const auto& [guest, facts] : seen.board().guests())
+    if (const auto* record = facts.record();
+        record != nullptr && seen.board().has(record->host) &&
+        record->entry->wanted == Wanted::running && record->entry->manager == Manager::wardom)
+      guests.push_back(seeker_of(*record->entry, seen.board().wishes_of(*record->entry)));
+  check = {check.read_from, true, !guests.empty() && room(guests).empty()};
+}
+
+bool Overflow::lacks_room(DomainId ward) const {
+  const auto found = room_checks_.find(ward);
+  return found != room_checks_.end() && found->second.lacks_room;
+}
+
 // What was given to a bid that stands. It is started once this stands as well. false: some record
 // is not known.
 bool Overflow::take(DomainId ward, const Decision& word, const Board& theirs,
                     OwnCell<Decision>& cell, Turn& turn) const {
-  std::vector<TakenGuest> taken;
   bool known = true;
   for (const auto& ceded : word.ceded) {
     const auto* bid = ceded.domain == own_ ? bid_for(cell.wanted(), ward, ceded.guest) : nullptr;
     if (bid == nullptr || bid->number != ceded.bid || ceded.asked_back) continue;
     const auto* record = record_of(theirs, ceded);
-    if (record == nullptr) {
+    if (record == nullptr || !lists_more(ward, word, cell.wanted())) {
       known = false;
       continue;
     }
-    const auto origin = theirs.origin_of(*record);
-    taken.push_back({ceded.guest, origin.generation, origin.host,
-                     std::max(last_of(ceded.guest).next(), ceded.generation),
-                     board_.has(origin.host), ceded.bid});
+    list_as_taken(ward, word, ceded, theirs.origin_of(*record), cell.change());
     turn.note({Severity::notice, "guard", {}, ceded.guest, {}, {},
                record->entry->name + " has no place in domain " + std::to_string(ward.value) +
                    ": this domain takes it over"});
   }
-  if (taken.empty()) return known;
-  auto& mine = cell.change();
-  const auto is_taken = [&](const auto& one) { return tells_of(taken, one.guest); };
+  return known;
+}
+
+Generation Overflow::list_as_taken(DomainId from, const Decision& word, const CededGuest& ceded,
+                                   const Origin& origin, Decision& mine) const {
+  const auto as = std::max(last_of(ceded.guest).next(), ceded.generation);
+  const auto is_taken = [&](const auto& one) { return one.guest == ceded.guest; };
   std::erase_if(mine.bids, is_taken);
   std::erase_if(mine.ceded, is_taken);  // it may have been this domain's before, and gone home
   for (auto& takeover : mine.takeovers)
-    if (takeover.domain == ward) std::erase_if(takeover.guests, is_taken);
+    if (takeover.domain == from) std::erase_if(takeover.guests, is_taken);
   auto at = std::find_if(mine.takeovers.begin(), mine.takeovers.end(), [&](const Takeover& one) {
-    return takes_more(one, ward, word);
+    return takes_more(one, from, word);
   });
-  // What that domain's present decider says concerns them.
+  // What that domain's present decider says concerns it.
   if (at == mine.takeovers.end())
-    at = mine.takeovers.insert(at, {ward, LockVersion{word.version.value - 1}, true, {}});
-  at->guests.insert(at->guests.end(), taken.begin(), taken.end());
-  return known;
+    at = mine.takeovers.insert(at, {from, LockVersion{word.version.value - 1}, true, {}});
+  at->guests.push_back(
+      {ceded.guest, origin.generation, origin.host, as, board_.has(origin.host), ceded.bid});
+  return as;
 }
 
 // As many as there is room for. A bid may be dropped at any time.
@@ -251,14 +281,14 @@ void Overflow::bid(DomainId ward, const Decision& word, OtherDomain& seen,
     });
   };
   const auto in_vain = [&](const Bid& bid) {
-    return bid.domain == ward && !names(placed, bid.guest) && !is_given(bid);
+    return bid.domain == ward && !bid.is_live() && !names(placed, bid.guest) && !is_given(bid);
   };
   const auto& bids = cell.wanted().bids;
   if (std::any_of(bids.begin(), bids.end(), in_vain)) std::erase_if(cell.change().bids, in_vain);
   const bool listed = lists_more(ward, word, cell.wanted());
   for (const auto& guest : placed)
     if (listed && bids.size() < kMaxBids && bid_for(cell.wanted(), ward, guest) == nullptr)
-      cell.change().bids.push_back({{cell.wanted().version, ++bids_made_}, ward, guest});
+      cell.change().bids.push_back({next_bid(cell.wanted()), ward, guest});
 }
 
 }  // namespace wardom::core

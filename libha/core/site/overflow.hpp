@@ -56,7 +56,15 @@ class Overflow {
   // Bids for what a living ward seeks a place for, and takes what was given to it.
   Instant help(DomainId ward, OtherDomain& seen, OwnCell<Decision>& cell, const FindRoom& room,
                Turn& turn);
-  void drop_bids(DomainId ward, OwnCell<Decision>& cell) const;
+  // While a ward writes no heartbeats: finds out now and then whether a takeover would start any of
+  // its guests. It would give them up for nothing.
+  void check_room(DomainId ward, OtherDomain& seen, const FindRoom& room, Instant now);
+  bool lacks_room(DomainId ward) const;
+  void drop_bids(DomainId ward, OwnCell<Decision>& cell) const;  // but for live ones
+  BidNumber next_bid(const Decision& mine) { return {mine.version, ++bids_made_}; }
+  // Ends the bid to which `word` has ceded the guest, if lists_more(). Returns TakenGuest::as.
+  Generation list_as_taken(DomainId from, const Decision& word, const CededGuest& ceded,
+                           const Origin& origin, Decision& mine) const;
   void went_home(GuestId guest, Instant now) { declined_[guest] = now + kDeclinedFor; }
 
   // This host decides no more.
@@ -69,6 +77,11 @@ class Overflow {
     Instant records_from;         // read since
     Instant next_look;
   };
+  struct RoomCheck {
+    Instant read_from;  // the ward's records are to be read since
+    bool done{false};
+    bool lacks_room{false};
+  };
   bool take(DomainId ward, const Decision& word, const Board& theirs, OwnCell<Decision>& cell,
             Turn& turn) const;
   void bid(DomainId ward, const Decision& word, OtherDomain& seen, OwnCell<Decision>& cell,
@@ -80,8 +93,12 @@ class Overflow {
   std::uint32_t bids_made_{0};  // never begins anew: a lock version may be this host's twice
   std::optional<Instant> awaiting_since_;
   std::map<DomainId, Search> searches_;
+  std::map<DomainId, RoomCheck> room_checks_;
   std::map<GuestId, Instant> declined_;  // until then
 };
+
+// `said` has room for one more guest that is taken from that domain.
+bool lists_more(DomainId ward, const Decision& word, const Decision& said);
 
 // The record of a guest that was given away, as its domain had it; nullptr: not read, or gone.
 const Claim* record_of(const Board& board, const CededGuest& ceded);

@@ -8,9 +8,9 @@
 
 namespace wardom::core {
 
-bool RequestFilter::is_new(const WardRequest& request) {
-  const std::pair sent{request.incarnation.number, request.at};
-  auto& newest = newest_[request.from];
+bool RequestFilter::is_new(HostId from, const Incarnation& boot, Instant at) {
+  const std::pair sent{boot.number, at};
+  auto& newest = newest_[from];
   if (sent <= newest) return false;
   newest = sent;
   return true;

@@ -15,7 +15,7 @@ namespace wardom::core {
 // Tells a new request from a repeated one. Replays must not hold a takeover up.
 class RequestFilter {
  public:
-  bool is_new(const WardRequest& request);
+  bool is_new(HostId from, const Incarnation& boot, Instant at);
 
  private:
   std::map<HostId, std::pair<std::uint64_t, Instant>> newest_;

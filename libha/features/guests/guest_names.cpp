@@ -5,6 +5,7 @@
 #include <set>
 #include <tuple>
 
+#include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/local_guest.hpp"
 
 namespace wardom::daemon {
@@ -16,6 +17,7 @@ std::vector<FoundGuest> in_libvirt_as(const Sight& sight, const std::string& gue
   std::vector<FoundGuest> found;
   for (const auto& [id, seen] : sight.loop.member().all_seen_here())
     if ((seen.defined || core::runs(&seen)) &&
+        core::open_copy(sight.loop.member().own_table(), id) == nullptr &&
         (guest.empty() || seen.name == guest || (uuid && GuestId{*uuid} == id)))
       found.push_back({id, seen.name, sight.self.id, core::runs(&seen)});
   return found;

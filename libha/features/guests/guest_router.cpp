@@ -403,8 +403,11 @@ void GuestRouter::migrate(const json::object& request, const control::Answer& an
   const auto& entry = view->entry;
   const auto to = asked->to.value_or("");
   const auto* target = member_called(sight, to);
-  if (target == nullptr && !to.empty()) return answer(no_host(to));
+  if (!to.empty() && sight.config.find_host(to) == nullptr) return answer(no_host(to));
   const auto host_word = to.empty() ? "HOST" : to;
+  if (view->owner == kNoHost && (asked->home || (!to.empty() && target == nullptr)))
+    return answer(reply_error(kFailed, entry.name + " runs on no host; run `wardomctl guest " +
+                                           "start " + entry.name + "`, and then migrate it"));
   if (view->owner == kNoHost)
     return answer(reply_error(kFailed, entry.name + " runs on no host; `wardomctl guest start " +
                                            entry.name + " --on " + host_word +

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "libha/core/model/guest_life.hpp"
 #include "libha/features/guests/guest_names.hpp"
 #include "libha/features/guests/own_entry.hpp"
 
@@ -84,14 +85,17 @@ void HookRequests::may_start(const Call<api::MayStart>& call) {
                      (held->phase == GuestPhase::holding || held->phase == GuestPhase::claimed)
                : question.op == core::HookOp::prepare && held->phase == GuestPhase::holding;
   };
-  if (!check_start_ || request.everywhere || held == own.end() ||
-      held->holder != member.incarnation() || !is_due())
+  const auto* arriving = member.foreign_offer(question.guest);
+  const bool holds = held != own.end() && held->holder == member.incarnation();
+  if (!check_start_ || request.everywhere || (arriving == nullptr && !(holds && is_due())))
     return answer_by_records(question, request.everywhere);
   // The records come last, so that the permission is no older for this check.
-  check_start_(*held, [this, question](const std::optional<std::string>& no) {
-    if (no) return question.answer(start_refused(*no, false));
-    answer_by_records(question, false);
-  });
+  const bool arrives = arriving != nullptr;
+  check_start_(arrives ? *arriving : *held, arrives,
+               [this, question](const std::optional<std::string>& no) {
+                 if (no) return question.answer(start_refused(*no, false));
+                 answer_by_records(question, false);
+               });
 }
 
 void HookRequests::answer_by_records(const Question& question, bool everywhere) {
@@ -137,6 +141,8 @@ void HookRequests::answer_after_read(const Question& question) {
 std::optional<std::string> HookRequests::recorded_images(const Question& question) const {
   const auto sight = core_.sight();
   if (sight.config.domains.size() <= 1 || question.op != core::HookOp::start) return std::nullopt;
+  if (core::open_copy(sight.loop.member().own_table(), question.guest) != nullptr)
+    return std::nullopt;
   const auto* entry = active_own_entry(sight.loop.member(), question.guest);
   if (entry == nullptr) return "";
   if (entry->phase == GuestPhase::claimed_incoming || !need::has_kind(entry->needs, need::kImages))

@@ -24,9 +24,10 @@ class HookRequests {
   bool asked() const { return asked_; }
   // `update`: brings the hook's list of protected disks up to date with what the core has read.
   void update_disks_by(std::function<Result<void>()> update) { update_disks_ = std::move(update); }
-  // `check`: why a guest that this host holds must not start, as Wardom's own starts find out.
-  using StartCheck =
-      std::function<void(const GuestEntry&, std::function<void(std::optional<std::string>)>)>;
+  // `check`: why a guest that this host holds, or that `arrives` from another domain, must not
+  // start here.
+  using StartCheck = std::function<void(const GuestEntry&, bool arrives,
+                                        std::function<void(std::optional<std::string>)>)>;
   void check_starts_by(StartCheck check) { check_start_ = std::move(check); }
   // After each turn of the loop.
   void tick() { reads_.tick(); }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "libha/base/proc/replace_file.hpp"
+#include "libha/core/model/guest_life.hpp"
 #include "libha/core/model/host_note.hpp"
 #include "libha/core/model/local_guest.hpp"
 
@@ -74,7 +75,8 @@ void NewGuests::note_candidates(const core::Member& member, Instant now) {
   const auto is_new = [&](GuestId guest) {
     const auto* seen = member.seen_here(guest);
     return core::runs(seen) && !known_->contains(guest) &&
-           member.last_recorded_on(guest) == kNoHost && seen->defined;
+           member.last_recorded_on(guest) == kNoHost && seen->defined &&
+           core::open_copy(member.own_table(), guest) == nullptr;
   };
   std::erase_if(candidates_, [&](const auto& one) { return !is_new(one.first); });
   for (const auto& [guest, seen] : member.all_seen_here())

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "libha/core/base/exit_codes.hpp"
+#include "libha/core/migration/across_domains.hpp"
 #include "libha/core/migration/budget.hpp"
 #include "libha/core/model/local_disks.hpp"
 #include "libha/features/guests/admission.hpp"
@@ -18,6 +19,7 @@
 #include "libha/features/migration/migration_targets.hpp"
 #include "libha/features/migration/migration_terms.hpp"
 #include "libha/features/migration/preflight/link_look.hpp"
+#include "libha/features/migration/tls_views.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -29,6 +31,8 @@ constexpr std::size_t kMostRankedTargets = 16;
 // A host's heartbeats say that it is ready a moment after it is.
 constexpr std::chrono::seconds kUnreadyTargetWait{3};
 constexpr std::chrono::milliseconds kUnreadyTargetPoll{100};
+constexpr std::chrono::seconds kOtherDomainTimeout{8};
+constexpr std::chrono::milliseconds kOtherDomainPoll{10};
 // Measuring the dirty rate takes a second: a tenth of this.
 constexpr std::chrono::seconds kTimeWorthMeasuring{10};
 
@@ -106,6 +110,7 @@ struct MigrationCheck::Check {
   Done done;
   MigrationPlan plan;
   Instant began;
+  Instant asked{};  // another domain
   GuestEntry guest{};
   preflight::GuestFacts facts{};
   std::optional<std::uint64_t> probed_rate{};
@@ -115,10 +120,11 @@ struct MigrationCheck::Check {
 };
 
 MigrationCheck::MigrationCheck(boost::asio::io_context& io, SightSource sight, needs::Site site,
-                               std::string pace_file, AskHost ask_host)
+                               std::string pace_file, AskHost ask_host, AskDomain ask_domain)
     : io_(io),
       sight_(std::move(sight)),
       ask_host_(std::move(ask_host)),
+      ask_domain_(std::move(ask_domain)),
       site_(std::move(site)),
       paces_(std::move(pace_file)) {}
 
@@ -168,6 +174,11 @@ void MigrationCheck::beside_loop(const Running& check, std::function<void(Check&
   });
 }
 
+void MigrationCheck::after(std::chrono::milliseconds pause, const Running& check, Step then) {
+  const auto timer = std::make_shared<boost::asio::steady_timer>(io_, pause);
+  timer->async_wait([this, check, timer, then](auto) { (this->*then)(check); });
+}
+
 void MigrationCheck::choose_targets(const Running& check) {
   auto& plan = check->plan;
   if (!plan.possible()) return finish(check);
@@ -180,16 +191,69 @@ void MigrationCheck::choose_targets(const Running& check) {
     plan.excluded = std::move(ranked.excluded);
     return judge_room(check);
   }
+  if (sight.config.find_host(to)->domain != sight.self.domain) return ask_other_domain(check);
   const auto findings = judge_target(sight, check->guest, check->facts, check->ask);
   if (!findings.refusals.empty() && findings.refusals.front().id == kTargetUnready &&
-      sight.loop.now().at < check->began + kUnreadyTargetWait) {
-    const auto timer = std::make_shared<boost::asio::steady_timer>(io_, kUnreadyTargetPoll);
-    return timer->async_wait([this, check, timer](auto) { choose_targets(check); });
-  }
+      sight.loop.now().at < check->began + kUnreadyTargetWait)
+    return after(kUnreadyTargetPoll, check, &MigrationCheck::choose_targets);
   take_findings(findings, plan);
   if (!plan.possible()) return finish(check);
   plan.targets = {{to, sight.config.find_host(to)->name}};
   judge_room(check);
+}
+
+// Only its decider knows which of its hosts are fit.
+void MigrationCheck::ask_other_domain(const Running& check) {
+  using Kind = ArrivalRequest::Kind;
+  const auto sight = sight_();
+  auto& plan = check->plan;
+  auto spec = plan.spec;
+  if (check->ask.mode == core::MigrationMode::post_copy)
+    spec.method = core::MigrationMethod::post_copy;
+  plan.spec.allow_post_copy = false;
+  if (auto why = core::why_stays_in_domain(check->guest, spec, sight.loop.member().level());
+      !why.empty())
+    plan.refuse({"other-domain", std::move(why)});
+  else if (const auto problem = tls_obstacle(sight, sight.self.id))
+    plan.refuse({"certificates", problem->what, problem->remedy});
+  if (!plan.possible()) return finish(check);
+  check->asked = sight.loop.now().at;
+  ask_domain_({check->ask.guest, check->ask.to, check->ask.home ? Kind::preferred : Kind::named});
+  after(kOtherDomainPoll, check, &MigrationCheck::await_other_domain);
+}
+
+void MigrationCheck::await_other_domain(const Running& check) {
+  const auto sight = sight_();
+  auto& plan = check->plan;
+  const auto& named = *sight.config.find_host(check->ask.to);
+  const auto domain = "domain " + sight.config.find_domain(named.domain)->name;
+  const auto* reply = sight.loop.member().arrival_reply(check->ask.guest);
+  if (reply == nullptr || reply->request.at < check->asked || reply->request.target != named.id) {
+    if (sight.loop.now().at < check->asked + kOtherDomainTimeout)
+      return after(kOtherDomainPoll, check, &MigrationCheck::await_other_domain);
+    plan.refuse({"domain-silent", "the decider of " + domain + " does not answer",
+                 "see `wardomctl status --all`; its hosts must run this release, and reach " +
+                     sight.self.name + " on UDP port " + std::to_string(sight.config.beats.port)});
+    return finish(check);
+  }
+  const auto text = Names(sight).in_text(reply->text);
+  const auto* target = sight.config.find_host(reply->target);
+  if (target == nullptr) {
+    plan.refuse({"domain-refuses", domain + " cannot take it: " + text,
+                 check->ask.home ? "see `wardomctl status` there"
+                                 : "choose another host, or see `wardomctl status` there"});
+    return finish(check);
+  }
+  plan.targets = {{target->id, target->name}};
+  for (const HostId id : reply->other_targets)
+    if (const auto* other = sight.config.find_host(id)) plan.targets.push_back({id, other->name});
+  if (check->ask.home)
+    plan.why_target =
+        target == &named ? "it was taken over from there" : "the best host of its own " + domain;
+  if (!text.empty())
+    plan.findings.remarks.push_back(
+        {"rule", text, "migrate it again, or lift that rule with `wardomctl guest set` there"});
+  ask_targets(check);
 }
 
 void MigrationCheck::judge_room(const Running& check) {
@@ -208,7 +272,8 @@ void MigrationCheck::ask_targets(const Running& check) {
   const auto sight = sight_();
   std::vector<preflight::Target> libvirts;
   for (const auto& target : check->plan.targets)
-    libvirts.push_back(libvirt_of(sight, target.host, check->ask.to != kNoHost));
+    libvirts.push_back(
+        libvirt_of(sight, target.host, check->ask.to != kNoHost && !check->ask.home));
   if (const auto& uri = check->plan.spec.overrides.uri; !uri.empty())
     for (auto& libvirt : libvirts) libvirt.uri = uri;
   const auto work = [libvirts](Check& own) {
@@ -229,7 +294,11 @@ void MigrationCheck::ask_targets(const Running& check) {
         plan.excluded.push_back({ranked[i].name, findings.refusals.front()});
       }
     }
-    if (plan.possible() && plan.targets.empty()) refuse_for_want_of_targets(plan);
+    if (!plan.possible() || !plan.targets.empty()) return;
+    if (own.ask.home)
+      return plan.refuse({"no-target", "no host of its own domain can take it live",
+                          "to restart it there instead, see \"Bring guests home\" in domains.md"});
+    refuse_for_want_of_targets(plan);
   };
   beside_loop(check, work, &MigrationCheck::ask_for_images);
 }

@@ -23,10 +23,11 @@ class MigrationCheck {
 
   // Passes a control request to another host's wardomd.
   using AskHost = std::function<void(HostId, const boost::json::object&, const control::Answer&)>;
+  using AskDomain = std::function<void(core::AskForArrival)>;
 
   // `pace_file`: keeps what migrations have shown of the links.
   MigrationCheck(boost::asio::io_context& io, SightSource sight, needs::Site site,
-                 std::string pace_file, AskHost ask_host);
+                 std::string pace_file, AskHost ask_host, AskDomain ask_domain);
 
   // Calls `done` once, perhaps before it returns. Without a dry run that takes some tens of
   // milliseconds, unless a libvirtd hangs.
@@ -42,8 +43,11 @@ class MigrationCheck {
   using Step = void (MigrationCheck::*)(const Running&);
 
   void beside_loop(const Running& check, std::function<void(Check&)> work, Step then);
+  void after(std::chrono::milliseconds pause, const Running& check, Step then);
   void judge_disks(const Running& check);
   void choose_targets(const Running& check);
+  void ask_other_domain(const Running& check);
+  void await_other_domain(const Running& check);
   void judge_room(const Running& check);
   void ask_targets(const Running& check);
   void ask_for_images(const Running& check);
@@ -55,6 +59,7 @@ class MigrationCheck {
   boost::asio::io_context& io_;
   SightSource sight_;
   AskHost ask_host_;
+  AskDomain ask_domain_;
   const needs::Site site_;
   LinkPaces paces_;
   std::size_t open_{0};

@@ -23,10 +23,18 @@ using history::MigrationState;
 constexpr Duration kCallOffTime = std::chrono::seconds{10};
 
 // nullptr: the request names none.
-Result<const HostConfig*> named_target(const Sight& sight, const MigrationRequest& request) {
+Result<const HostConfig*> named_target(const Sight& sight, const MigrationRequest& request,
+                                       const GuestEntry& guest) {
+  if (request.home && guest.away.from != kNoHost) {
+    if (const auto* host = sight.config.find_host(guest.away.from)) return host;
+    return failure("the host from which " + guest.name +
+                   " was taken over is not in wardom.toml any more; name another host");
+  }
   if (!request.to) return nullptr;
   if (request.to_node && sight.nodes != nullptr) return sight.nodes->host_of(*request.to);
-  if (const auto* host = member_called(sight, *request.to)) return host;
+  if (const auto* host = request.to_node || request.balance ? member_called(sight, *request.to)
+                                                            : sight.config.find_host(*request.to))
+    return host;
   return failure(unknown_host(*request.to).message);
 }
 
@@ -113,10 +121,11 @@ void MigrationDesk::migrate(const Call<api::MigrateGuest>& call) {
   const auto view = member.guest_called(asked.guest);
   if (!view && !has_read_all(member)) return answer(not_yet());
   if (!view) return answer(api::error_reply(kFailed, no_guest(asked.guest)));
-  const auto target = named_target(sight, asked);
+  const auto target = named_target(sight, asked, view->entry);
   if (!target) return answer(reply_error(kUsage, target.error().message));
   if (auto reply = early_reply(sight, *view, target.value(), asked.dry_run))
     return answer(std::move(*reply));
+  if (asked.home && target.value() == nullptr) return answer(already_on(sight.self.name));
   if (asked.balance && asked.balance->from != sight.self.name)
     return answer(
         reply_error(kFailed, view->entry.name + " has come to " + sight.self.name +
@@ -126,6 +135,7 @@ void MigrationDesk::migrate(const Call<api::MigrateGuest>& call) {
                    asked.max_pause_ms,   asked.bandwidth_mib,
                    asked.dry_run,        cause_of(asked)};
   ask.overrides = asked.checked_overrides;
+  ask.home = asked.home;
   if (asked.dry_run)
     return plan_(ask, [this, later = call.later(), asked, guest = ask.guest](MigrationPlan plan) {
       if (const auto* other = tracker_.requested_for(guest))

@@ -24,6 +24,7 @@ struct MigrationAsk {
   // Pacemaker has chosen by its own rules: Wardom's rules and reserves are then only remarks.
   core::MigrationCause cause{core::MigrationCause::command};
   core::MigrationOverrides overrides{};
+  bool home{false};  // `to` is where it was taken over from; any other host of that domain will do
 };
 
 struct PlannedTarget {

@@ -15,6 +15,7 @@ namespace wardom::daemon {
 Result<MigrationRequest> read_migration_request(const api::MigrateRequest& request) {
   if (request.to ? request.to->empty() : request.to_node)
     return failure("`to` is the name of a host");
+  if (request.home && request.to) return failure("give `to` or `home`, not both");
   if (request.id && !is_migration_id(*request.id)) return failure("id is 12 lower-case hex digits");
   if (request.balance &&
       (!request.to || request.to_node || request.mode != api::MigrateMode::pre_copy))

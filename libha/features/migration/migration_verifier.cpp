@@ -55,7 +55,10 @@ void MigrationVerifier::verify(GuestId guest, HostId to, std::optional<WallTime>
       sent != own.end() && sent->hand_over && sent->hand_over->paused) {
     pending.ended = true;
     pending.outcome.why = "it was paused, and stays so";
-  } else if (const auto why = relay_.why_unreachable(to); !why.empty()) {
+  } else if (const auto why = sight.loop.member().evidence().has(to)
+                                  ? relay_.why_unreachable(to)
+                                  : "it runs in another domain now";
+             !why.empty()) {
     pending.ended = true;
     if (probes) pending.outcome.why = "its probe " + pending.probe + " was not tried: " + why;
   }

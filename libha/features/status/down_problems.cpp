@@ -15,7 +15,6 @@
 #include "libha/core/member/down_guests.hpp"
 #include "libha/features/guests/placement_remedy.hpp"
 #include "libha/features/status/foresight.hpp"
-#include "libha/wire/released_text.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -92,16 +91,10 @@ std::vector<HostId> planned_targets(const StatusContext& sight,
 // "it crashed"; empty: not on record.
 std::string cause_of_failure(const Sight& sight, const core::DownGuest& guest) {
   const auto view = sight.loop.member().guest_called(to_uuid(guest.guest));
-  const auto* recovery = view ? sight.loop.book().find(view->entry.recovery) : nullptr;
-  if (recovery == nullptr) return {};
-  for (const auto& step : recovery->steps) {
-    if (step.step != core::Step::yielded) continue;
-    const auto cause = wire::cause_of_yield(step);
-    if (cause == wire::YieldCause::crash) return "it crashed";
-    if (cause == wire::YieldCause::io_error) return "a disk failed";
-    if (cause == wire::YieldCause::shutdown) return "it shut down by itself";
-  }
-  return {};
+  const auto cause = view ? view->entry.failed_by : std::nullopt;
+  if (cause == Failure::crash) return "it crashed";
+  if (cause == Failure::io_error) return "a disk failed";
+  return cause == Failure::shutdown ? "it shut down by itself" : "";
 }
 
 core::Problem down_problem(const StatusContext& sight, core::ProblemId id,

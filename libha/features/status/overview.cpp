@@ -10,6 +10,7 @@
 #include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/base/third_level.hpp"
+#include "libha/core/model/guest_life.hpp"
 #include "libha/features/health/health_intake.hpp"
 #include "libha/features/migration/tls_views.hpp"
 #include "libha/features/status/problems.hpp"
@@ -46,7 +47,8 @@ std::vector<std::string> running_unprotected(const core::Member& member) {
   const std::set<GuestId> left_out(ids.begin(), ids.end());
   std::vector<std::string> names;
   for (const auto& [guest, seen] : member.all_seen_here())
-    if (core::runs(&seen) && !left_out.contains(guest) && seen.name != api::kTrialGuest)
+    if (core::runs(&seen) && !left_out.contains(guest) && seen.name != api::kTrialGuest &&
+        core::open_copy(member.own_table(), guest) == nullptr)
       names.push_back(seen.name);
   return names;
 }

@@ -364,7 +364,8 @@ Result<std::vector<api::ListedGuest>> guest_list(const Sight& sight) {
   std::vector<api::ListedGuest> guests;
   for (const auto& view : guests_by_name(sight))
     guests.push_back({guest_object(sight, names, view), view.entry.memory_kib / 1024,
-                      view.entry.vcpus, names.in_text(view.entry.reason)});
+                      view.entry.vcpus, names.in_text(view.entry.reason),
+                      names.host_name(view.entry.away.from)});
   return guests;
 }
 

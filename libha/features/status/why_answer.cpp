@@ -49,7 +49,7 @@ std::string state_sentence(const Sight& sight, const core::GuestView& guest) {
     return "was last seen running" + on + ", which cannot confirm that now";
   if (condition == api::GuestCondition::down) return "is down";
   if (const auto* domain = other_domain_of(sight, guest))
-    return "was taken over by domain " + domain->name;
+    return "is in domain " + domain->name + " now";
   switch (state) {
     case running:
       return "runs" + on;
@@ -92,7 +92,8 @@ std::string away_text(const Sight& sight, const GuestEntry& entry) {
   const auto& domain = sight.config.find_domain(from->domain)->name;
   return "it was taken over from " + from->name + ", because " +
          (entry.away.had_no_place ? "domain " + domain + " had no place for it"
-                                  : "all hosts of domain " + domain + " were dead");
+                                  : "all hosts of domain " + domain + " were dead") +
+         "; to take it back, run `wardomctl guest migrate --home " + entry.name + "` where it runs";
 }
 
 std::vector<std::string> answer_about(const StatusContext& sight, const core::HostView& host,

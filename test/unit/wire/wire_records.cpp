@@ -595,6 +595,38 @@ TEST_CASE("changed_guests_and_retirements_are_stored_from_level_4") {
   CHECK(decode_decision(encode_decision(decision, 4096).value(), Level{4}).value() == decision);
 }
 
+TEST_CASE("migrations_between_domains_need_level_4") {
+  const GuestId guest{samples::bits(1)};
+  const BidNumber number{LockVersion{4}, 2};
+  Decision decision;
+  decision.level = Level{4};
+  decision.bids = {{{LockVersion{4}, 1}, DomainId{2}, guest},
+                   {number, DomainId{2}, guest, HostId{7}, HostId{3}, Generation{9}}};
+  CHECK(decode_decision(encode_decision(decision, 4096).value(), Level{4}).value() == decision);
+  decision.level = Level{3};
+  CHECK_FALSE(encode_decision(decision, 4096));
+
+  HostTable table;
+  table.authority = "-----BEGIN CERTIFICATE-----";
+  table.guests = {samples::guest(1)};
+  table.guests[0].failed_by = Failure::io_error;
+  table.incoming = {{guest, HostId{7}, Generation{9}, number, {3, samples::bits(2)},
+                     IncomingCopy::State::ended, true, "why"}};
+  CHECK(decode_table(encode_table(table, kRoom).value()).value() == table);
+  CHECK_FALSE(encode_table(table, kRoom, Level{3}));
+
+  const Key key(std::array<std::uint8_t, kKeyBytes>{7, 7});
+  const ArrivalRequest request{HostId{7}, HostId{1}, {3, samples::bits(2)}, Instant{Duration{5}},
+                               guest, HostId{3}, ArrivalRequest::Kind::sent};
+  const ArrivalReply reply{HostId{1}, HostId{7}, request, HostId{3}, true,
+                           std::string(kMaxArrivalTextBytes, 'x'),
+                           std::vector(kMaxOtherArrivalTargets, HostId{4})};
+  const auto sealed = encode_ring_message(key, reply);
+  CHECK(first_level_of(request) == Level{4});
+  CHECK(sealed.size() <= 1200);  // one datagram
+  CHECK(std::get<ArrivalReply>(decode_ring_message(key, sealed).value()) == reply);
+}
+
 TEST_CASE("nfs_locks_and_resets_are_stored_from_level_4") {
   HostTable table;
   table.nfs_clients = {{"2001:db8::1", 2049, 2, "Linux NFSv4.2 n1", "2001:db8::2"}};

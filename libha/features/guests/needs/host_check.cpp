@@ -134,6 +134,11 @@ bool has_wrong_device(const Site& site, const std::string& need) {
          model_of(site, device->name).value_or(device->model) != device->model;
 }
 
+Site for_hook(Site site) {
+  site.timeout = std::chrono::milliseconds{1500};  // the hook waits 2 s
+  return site;
+}
+
 }  // namespace
 
 bool reads_xml(const GuestEntry& guest) {
@@ -210,8 +215,7 @@ std::optional<std::string> start_refusal(const Site& site, const GuestEntry& gue
 
 std::optional<std::string> lacking_state(const Site& site, const GuestEntry& guest) {
   if (!is_checked(guest.needs, guest.xml)) return std::nullopt;
-  auto hurried = site;
-  hurried.timeout = std::chrono::milliseconds{1500};  // the hook waits 2 s
+  const auto hurried = for_hook(site);
   HostLook host(hurried);
   for (const auto& one : guest.needs)
     if (is_missed_in_silence(one) && host.lacks(one))
@@ -220,6 +224,15 @@ std::optional<std::string> lacking_state(const Site& site, const GuestEntry& gue
                   ? ""
                   : "; restore that, or run `wardomctl guest protect " + guest.name +
                         "` to do without it");
+  return std::nullopt;
+}
+
+std::optional<std::string> arrival_refusal(const Site& site, const GuestEntry& guest) {
+  const auto hurried = for_hook(site);
+  HostLook host(hurried);
+  for (const auto& one : guest.needs)
+    if ((is_missed_in_silence(one) || one.starts_with(need::kInterface)) && host.lacks(one))
+      return "this host " + need::lack_text(one, guest.name);
   return std::nullopt;
 }
 

@@ -27,5 +27,7 @@ std::optional<std::string> start_refusal(const Site& site, const GuestEntry& gue
 // The same for `virsh start` of a guest that this host holds: by the state and the mounts that its
 // definition was seen to have. libvirt is not asked, since it waits for the answer.
 std::optional<std::string> lacking_state(const Site& site, const GuestEntry& guest);
+// The same for a guest that arrives live from another domain, whose needs nobody has probed here.
+std::optional<std::string> arrival_refusal(const Site& site, const GuestEntry& guest);
 
 }  // namespace wardom::needs

@@ -44,12 +44,13 @@ GuestNeeds::GuestNeeds(boost::asio::io_context& io, const Config& config, HostId
       releases_nfs_locks_(config.guests.release_nfs_locks),
       storage_address_(config.find_host(self)->storage) {}
 
-void GuestNeeds::check_start(const GuestEntry& held,
+void GuestNeeds::check_start(const GuestEntry& guest, bool arrives,
                              std::function<void(std::optional<std::string>)> then) {
   if (!start_checks_) start_checks_.emplace(2);
-  boost::asio::post(*start_checks_, [this, held, then = std::move(then)] {
-    auto no = disk_copies_.start_refusal(held.guest, held.xml);
-    if (!no) no = needs::lacking_state(site_, held);
+  boost::asio::post(*start_checks_, [this, guest, arrives, then = std::move(then)] {
+    auto no = disk_copies_.start_refusal(guest.guest, guest.xml);
+    if (!no)
+      no = arrives ? needs::arrival_refusal(site_, guest) : needs::lacking_state(site_, guest);
     boost::asio::post(io_, [then, no] { then(no); });
   });
 }

@@ -43,8 +43,10 @@ class GuestNeeds {
     if (auto no = disk_copies_.start_refusal(guest, xml)) return no;
     return guard_.refusal(guest, xml);
   }
-  // The same for a person's start of a held guest. `then` is called on the loop's thread.
-  void check_start(const GuestEntry& held, std::function<void(std::optional<std::string>)> then);
+  // The same for a person's start of a held guest, or for one that `arrives` from another domain.
+  // `then` is called on the loop's thread.
+  void check_start(const GuestEntry& guest, bool arrives,
+                   std::function<void(std::optional<std::string>)> then);
   std::vector<std::string> missing() const { return sight_.missing(); }
   const needs::Site& site() const { return site_; }
   Inspections& inspections() { return inspections_; }

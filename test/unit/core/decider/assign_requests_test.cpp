@@ -15,7 +15,9 @@ struct Requesting : Cluster {
   Capacity capacity{evidence, board, cell, liveness, {}};
   Assignments assignments{evidence, board, cell, liveness};
   StartDelays delays{evidence, board, liveness};
-  AssignRequests requests{evidence, board, cell, liveness, capacity, assignments, delays};
+  OtherDomains others{{}, evidence, board};
+  AssignRequests requests{evidence,    board,  cell,   liveness, capacity,
+                          assignments, delays, others, {}};
 
   Requesting() { give(kPeer, held_guest(1)); }
   bool grants(const PleaseAssign& request, std::int64_t ms = 0) {

@@ -207,16 +207,23 @@ struct GuestsRig : GuestsWorld {
   GuestRecorder recorder{board, table, guests, policy};
   ClaimRequests requests{board, table, guests};
   LockReleaseGate release_gate{evidence, board, table};
-  Starter starter{
-      evidence,     board,
-      table,        guests,
-      kill_list,    late_writes,
-      recorder,     requests,
-      release_gate, {.failures = {}, .parallel_starts = 1, .other_domains = as_in_wardomd}};
+  IncomingCopies copies{board, table, guests, kill_list};
+  Starter starter{evidence,
+                  board,
+                  table,
+                  guests,
+                  kill_list,
+                  late_writes,
+                  recorder,
+                  requests,
+                  release_gate,
+                  copies,
+                  {.failures = {}, .parallel_starts = 1, .other_domains = as_in_wardomd}};
   Stopper stopper{timing,      board,   table,    guests,
                   late_writes, starter, recorder, IsolationResponse::kill};
   PacemakerGuests pacemaker{timing, table, guests, late_writes, requests, starter, stopper};
-  Migrator migrator{board, table, guests, starter, pacemaker};
+  ForeignTargets foreign{evidence, table, {}};
+  Migrator migrator{board, table, guests, starter, pacemaker, foreign};
   MigrationQueue queue;
   IdleGuests idle{table, requests, starter, migrator};
 

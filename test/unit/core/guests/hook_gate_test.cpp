@@ -7,7 +7,7 @@ namespace wardom::core::sample {
 namespace {
 
 struct GateRig : GuestsRig {
-  HookGate gate{board, table, kill_list, requests, starter};
+  HookGate gate{board, table, kill_list, requests, starter, copies};
   StartAnswer ask() const { return gate.may_start(kWeb, "g1", HookOp::start, now()); }
 };
 

@@ -157,7 +157,7 @@ TEST_CASE_METHOD(GuestsRig, "stale_copy_is_not_started_by_pacemaker", "[local_di
 TEST_CASE_METHOD(GuestsRig, "stale_copy_is_not_started_by_virsh", "[local_disks]") {
   const HostId host = GENERATE(kSelf, kPeer);
   load({with_disk_on(host)});
-  const HookGate gate{board, table, kill_list, requests, starter};
+  const HookGate gate{board, table, kill_list, requests, starter, copies};
   CHECK(gate.may_start(kWeb, "g1", HookOp::start, now()).allowed == (host == kSelf));
 }
 

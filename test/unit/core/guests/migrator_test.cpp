@@ -322,7 +322,7 @@ TEST_CASE_METHOD(MigrationRig, "overdue_post_copy_is_resumed_over_its_link", "[m
 
 TEST_CASE_METHOD(MigrationRig, "inherited_post_copy_is_resumed_over_its_link", "[migrator]") {
   send(MigrationMethod::post_copy);
-  Migrator next{board, table, guests, starter, pacemaker};
+  Migrator next{board, table, guests, starter, pacemaker, foreign};
   next.adopt_recorded(now());
   CHECK_FALSE(next.advance(kWeb, turn));
   CHECK(orders.acts.at(0).migration.link == Link::mgmt);

@@ -7,7 +7,7 @@ namespace wardom::core::sample {
 namespace {
 
 struct ReaperRig : GuestsRig {
-  OrphanReaper reaper{board, table, guests, recorder, starter};
+  OrphanReaper reaper{board, table, guests, recorder, starter, copies};
 };
 
 }  // namespace

@@ -8,7 +8,7 @@ namespace {
 const HandOver kOffer{kPeer, Generation{4}};
 
 struct LeftPausedRig : GuestsRig {
-  SourceResumer resumer{board, table, guests, idle};
+  SourceResumer resumer{board, table, guests, foreign, idle};
 
   LeftPausedRig() {
     load_running();

@@ -31,7 +31,7 @@ struct Ward : MemberRig {
   // How many requests it sends.
   std::size_t tick(std::int64_t ms, std::uint64_t request) {
     grants.tick({true, request}, turn(ms));
-    return orders.guardian_messages.size();
+    return orders.domain_messages.size();
   }
   void reply(HostId from, std::int64_t round, std::vector<HostId> unasked = {}) {
     grants.on_reply({from, kSelf, boot(5), at(round), directory, std::move(unasked)},
@@ -82,7 +82,7 @@ TEST_CASE("no_grant_is_asked_for_that_could_not_help") {
   Ward ward;
   const auto is_for_grant = [&](std::int64_t ms, bool misses_member) {
     ward.grants.tick({true, 7, GuestDisks::work, misses_member}, ward.turn(ms));
-    return std::get<WardRequest>(ward.orders.guardian_messages.at(0)).for_grant;
+    return std::get<WardRequest>(ward.orders.domain_messages.at(0)).for_grant;
   };
   CHECK(is_for_grant(100, false));
   CHECK_FALSE(is_for_grant(2000, true));

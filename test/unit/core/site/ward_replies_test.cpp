@@ -43,7 +43,7 @@ struct Guardian {
 TEST_CASE("a_request_counts_once_and_an_older_one_never") {
   RequestFilter filter;
   const auto is_new = [&](HostId from, std::uint64_t number, std::int64_t ms) {
-    return filter.is_new({from, kSelf, boot(number), at(ms), true});
+    return filter.is_new(from, boot(number), at(ms));
   };
   CHECK(is_new(kPeer, 5, 100));
   CHECK_FALSE(is_new(kPeer, 5, 100));

@@ -10,6 +10,7 @@
 #include <map>
 #include <string>
 
+#include "libha/features/migration/tls/other_domains.hpp"
 #include "libha/features/migration/tls/setup_host.hpp"
 #include "libha/features/migration/tls/setup_run.hpp"
 #include "libha/features/migration/tls/validity.hpp"
@@ -121,6 +122,32 @@ struct Domain {
 };
 
 }  // namespace
+
+TEST_CASE_METHOD(Domain, "a_host_trusts_another_domains_ca_only_while_that_is_wanted_and_valid") {
+  Domain other;
+  REQUIRE(run().empty());
+  REQUIRE(other.run().empty());
+  const auto trust = [](const Domain& domain, const std::set<std::string>& wanted) {
+    const auto store = CertificateStore::open(domain.root / "n1" / "qemu.conf").value();
+    return trust_other_domains(store, "n1", wanted, kNow).value();
+  };
+  const auto before = files("n1");
+  const auto theirs = trust(other, {trust(*this, {}).own}).own;
+  CHECK_FALSE(trust_each_other(found("n1"), other.found("n1")));
+  const auto expired = Authority::create(kNow - 90000000, std::chrono::days{1}).value();
+  const auto trusted = trust(*this, {theirs, expired.certificate(), "no certificate"});
+  CHECK(trusted.others == std::vector{theirs});
+  CHECK(trusted.own == before.at(kCaFile));
+  CHECK(trust_each_other(found("n1"), other.found("n1")));
+  CHECK(all_can_migrate());
+  CHECK(trust(*this, {}).others.empty());
+  CHECK(files("n1") == before);
+
+  reinstall("n1");
+  install_own_certificates();
+  CHECK(trust(*this, {theirs}).own.empty());
+  CHECK(read_certificates(files("n1").at(kCaFile)).size() == 1);
+}
 
 TEST_CASE_METHOD(Domain, "setup_gives_each_host_a_key_that_only_qemu_can_read") {
   const auto mask = ::umask(0077);  // as in wardomd.service

@@ -1,4 +1,4 @@
-#include "libha/wire/guardian_messages.hpp"
+#include "libha/wire/domain_messages.hpp"
 
 #include "libha/core/base/check.hpp"
 #include "libha/core/model/records.hpp"
@@ -42,6 +42,50 @@ Bytes body(const GuardianReply& reply) {
   for (const HostId host : reply.unasked) out.u16(host.value);
   out.flag(reply.could_take_over);
   return out.take();
+}
+
+Bytes body(const ArrivalRequest& request) {
+  Writer out;
+  write_round(out, request);
+  out.bits(request.guest);
+  out.u16(request.target.value);
+  out.u8(static_cast<std::uint8_t>(request.kind));
+  return out.take();
+}
+
+Bytes body(const ArrivalReply& reply) {
+  Writer out;
+  out.u16(reply.from.value);
+  out.u16(reply.to.value);
+  out.bytes(body(reply.request));
+  out.u16(reply.target.value);
+  out.flag(reply.waits);
+  out.text16(std::string_view(reply.text).substr(0, kMaxArrivalTextBytes));
+  WARDOM_CHECK(reply.other_targets.size() <= kMaxOtherArrivalTargets);
+  out.u16(static_cast<std::uint16_t>(reply.other_targets.size()));
+  for (const HostId host : reply.other_targets) out.u16(host.value);
+  return out.take();
+}
+
+ArrivalRequest read_arrival_request(Reader& in) {
+  auto request = read_round<ArrivalRequest>(in);
+  request.guest = GuestId{in.bits()};
+  request.target = HostId{in.u16()};
+  request.kind = in.enumeration(ArrivalRequest::Kind::sent);
+  return request;
+}
+
+ArrivalReply read_arrival_reply(Reader& in) {
+  ArrivalReply reply;
+  reply.from = HostId{in.u16()};
+  reply.to = HostId{in.u16()};
+  reply.request = read_arrival_request(in);
+  reply.target = HostId{in.u16()};
+  reply.waits = in.flag();
+  reply.text = in.text16(kMaxArrivalTextBytes);
+  reply.other_targets.resize(in.count16(kMaxOtherArrivalTargets, 2));
+  for (auto& host : reply.other_targets) host = HostId{in.u16()};
+  return reply;
 }
 
 WardRequest read_ward_request(Reader& in) {
