@@ -66,12 +66,27 @@ void add_unprotected_guests(const std::string& socket, ChosenGuests& chosen) {
                                          "; run the command there");
 }
 
+// Without --home the last name would be a host.
+void refuse_last_if_unknown(const std::string& socket, ChosenGuests& chosen) {
+  const auto last = chosen.guests.back().id;
+  const auto all = ask_for_list<api::ListGuests>(socket, kAskPatience, chosen);
+  if (chosen.exit_code == kDone && std::ranges::none_of(all, [&](const auto& guest) {
+        return guest.name == last || to_uuid(guest.uuid) == last;
+      }))
+    chosen.exit_code =
+        fail(kUsage, "--home takes no host, and no guest of this domain is called \"" +
+                         printable(last) + "\"");
+  if (chosen.exit_code != kDone) chosen.guests.clear();
+}
+
 ChosenGuests choose_guests(const std::string& socket, const GuestChoice& choice,
                            const GuestAction& action) {
   ChosenGuests chosen;
   for (const auto& name : choice.names)
     if (std::ranges::find(chosen.guests, name, &ChosenGuest::id) == chosen.guests.end())
       chosen.guests.push_back({name, name});
+  if (action.all == AllGuests::taken_over && choice.names.size() > 1)
+    refuse_last_if_unknown(socket, chosen);
   if (!choice.all) return chosen;
   if (action.all != AllGuests::unprotected) add_protected_guests(socket, action.all, chosen);
   if (chosen.exit_code == kDone &&

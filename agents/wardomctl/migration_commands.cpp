@@ -98,6 +98,8 @@ int migrate_guests(const std::string& socket, const CLI::App& command, MigrateOp
     return fail(kUsage, options.guests.all
                             ? "guest migrate --all: name the host where they are to run"
                             : "guest migrate: name a guest, or several or --all and then the host");
+  if (options.home && options.guests.all && !names.empty())
+    return fail(kUsage, "guest migrate --all --home takes no host and no guest");
   if (!options.home && (options.guests.all || names.size() > 1)) {
     request.to = std::move(names.back());
     names.pop_back();

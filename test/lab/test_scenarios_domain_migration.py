@@ -48,12 +48,22 @@ class HomeAfterTakeover(AcrossCase):
         each(lambda host: self.cluster.lab("cut", host), FIRST)
         self.await_started_once(homes, SECOND, 60.0)
         boots = self.cluster.truth()
+        self.await_note("n4", "guests-taken-over", "from domain d1")
         for host in FIRST:
             self.cluster.lab("power", host, "on")
-        eventually("their hosts would take them", lambda: [
-            one["result"].get("to")
-            for one in json.loads(self.migrate("n5", "--all", "--home", "--dry-run", "--json").stdout)
-            if one["ok"]] == [homes[guest] for guest in sorted(homes)], 90.0, self.cluster.picture)
+
+        def targets():
+            plans = json.loads(self.migrate("n5", "--all", "--home", "--dry-run", "--json").stdout)
+            return [one["result"].get("to") for one in plans if one["ok"]]
+
+        eventually("their hosts would take them",
+                   lambda: targets() == [homes[guest] for guest in sorted(homes)], 90.0,
+                   self.cluster.picture)
+        for words, said in (((min(homes), "n2", "--home"), "takes no host"),
+                            ((min(homes), "d1"), "d1 is a domain")):
+            done = self.migrate("n5", *words)
+            self.assertEqual(done.returncode, 2, done.stderr)
+            self.assertIn(said, done.stderr)
         self.assertIn("on a host of its guardian", self.migrate("n1", "--all", "--home").stdout)
 
         done = self.migrate("n5", "--all", "--home")
@@ -63,7 +73,9 @@ class HomeAfterTakeover(AcrossCase):
             shown = self.cluster.ctl("n1", "guest", "show", guest)
             self.assertEqual((shown["owner"], shown.get("taken_from")), (host, None))
             self.starts_of(guest, 1)
-        self.assertIn("has no guest that it took over", self.migrate("n5", "--all", "--home").stdout)
+        self.assertIn("has no guest that it took over",
+                      self.migrate("n5", "--all", "--home").stdout)
+        self.assert_refused(self.migrate("n1", min(homes), "--home"), "was not taken over")
         self.assert_no_harm(*FIRST)
         self.assert_no_two_writers()
 
@@ -77,8 +89,10 @@ class ByCommand(AcrossCase):
         (guest,) = self.guests_of("n2")
         self.cluster.ctl("n1", "guest", "set", guest, "--priority", "7", "--apart", "web")
         self.cluster.ctl("n4", "host", "maintenance", "on", "n6")
-        self.assert_refused(self.migrate("n1", guest, "n6"), "d2 cannot take it: n6 is in maintenance")
-        self.assert_refused(self.migrate("n1", guest, "n5", "--mode", "post-copy"), "within a domain")
+        self.assert_refused(self.migrate("n1", guest, "n6"),
+                            "d2 cannot take it: n6 is in maintenance")
+        self.assert_refused(self.migrate("n1", guest, "n5", "--mode", "post-copy"),
+                            "within a domain")
 
         before = self.paused_ms(guest)
         self.cluster.ctl("n1", "guest", "migrate", guest, "n3")
@@ -88,6 +102,7 @@ class ByCommand(AcrossCase):
         self.assertEqual((record["state"], record["to"]), ("done", "n5"))
         print(f"the guest stands still for {(within - before) / 2:.0f} ms within a domain, "
               f"and for {self.paused_ms(guest) - within:.0f} ms between two")
+        self.assertEqual(self.cluster.find_problems("n1", ANY_ID, guest), [])
         self.assert_go_on({guest: "n5"}, self.before)
         shown = self.cluster.ctl("n4", "guest", "show", guest)
         self.assertEqual([shown.get(key) for key in ("owner", "priority", "apart", "taken_from")],
@@ -115,7 +130,8 @@ class Encrypted(AcrossCase):
         (guest,) = self.guests_of("n2")
         self.cluster.ctl("n4", "migration", "tls-setup")
         eventually("nothing is sent in clear to a domain that encrypts", lambda: (
-            "tls-setup` in the domain of n2" in self.migrate("n1", guest, "n5", "--dry-run").stdout))
+            "tls-setup` in the domain of n2"
+            in self.migrate("n1", guest, "n5", "--dry-run").stdout))
         self.cluster.ctl("n1", "migration", "tls-setup")
         eventually("both encrypt",
                    lambda: self.migrate("n1", guest, "n5", "--dry-run").returncode == 0)
@@ -125,8 +141,8 @@ class Encrypted(AcrossCase):
         self.assert_go_on({guest: "n5"}, self.before)
         self.assertEqual([self.authorities_of(host) for host in ("n2", "n5", "n6")], [2, 2, 1])
         self.cluster.ctl("n4", "guest", "migrate", guest, "n6")
-        eventually("the trust ends", lambda: self.authorities_of("n2") + self.authorities_of("n5") == 2,
-                   90.0)
+        eventually("the trust ends",
+                   lambda: self.authorities_of("n2") + self.authorities_of("n5") == 2, 90.0)
 
 
 @slow
@@ -155,7 +171,7 @@ class CutOnTheWay(AcrossCase):
         self.cluster.ctl("n1", "guest", "migrate", guest, "n5", "--detach", "--bandwidth", "1MiB")
 
         def has_copy():
-            return guest in self.cluster.run("n5", "virsh", "list", "--all", "--name").stdout.split()
+            return self.cluster.run("n5", "virsh", "domuuid", guest).returncode == 0
 
         eventually("it is being sent", has_copy)
         self.assertEqual(self.cluster.find_problems("n4", ANY_ID, guest), [])

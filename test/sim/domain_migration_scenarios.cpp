@@ -9,6 +9,7 @@
 #include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/model/guest_life.hpp"
+#include "libha/wire/decision.hpp"
 #include "test/sim/site.hpp"
 
 namespace wardom::sim::domain_migration_cases {

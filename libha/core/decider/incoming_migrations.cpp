@@ -159,8 +159,8 @@ std::string IncomingMigrations::objection(const GuestEntry& guest) const {
   if (found != board_.guests().end())
     for (const auto& claim : found->second.claims)
       if (board_.has(claim.host) && !liveness_.ended(claim))
-        return host_text(claim.host) + " has a claim on it that has not ended; see `wardomctl " +
-               "status` there";
+        return host_text(claim.host) + " has a claim on it that has not ended; after a boot " +
+               "that takes some seconds";
   for (const auto& [id, facts] : board_.guests())
     if (const auto* record = facts.record();
         id != guest.guest && record != nullptr && board_.has(record->host) &&

@@ -25,7 +25,7 @@ void add_start_problems(const Board& board, const Evidence& evidence, std::vecto
   for (const auto& [guest, facts] : board.guests())
     for (const auto& claim : facts.claims) {
       const auto& entry = *claim.entry;
-      if (entry.phase != GuestPhase::claimed || entry.reason.empty() ||
+      if (entry.phase != GuestPhase::claimed || entry.reason.empty() || !board.has(claim.host) ||
           holder_is_dead(board, claim))
         continue;
       list.push_back({is_image_lock_reason(entry.reason) ? "guest-start-delayed/image-lock"_problem

@@ -101,6 +101,13 @@ std::vector<core::GuestView> guests_by_name(const Sight& sight) {
   return views;
 }
 
+const DomainConfig* other_domain_of(const Sight& sight, const core::GuestView& view) {
+  if (sight.config.domains.size() < 2 || sight.loop.member().evidence().has(view.owner))
+    return nullptr;
+  const auto* host = sight.config.find_host(view.owner);
+  return host == nullptr ? nullptr : sight.config.find_domain(host->domain);
+}
+
 Error no_guest(const std::string& name) {
   return {"no protected guest is called \"" + name + "\"; `wardomctl guest list`",
           ErrorId::no_such_guest};

@@ -36,6 +36,9 @@ std::string unique_name(const Sight& sight, const core::GuestView& view);
 // Its owner has booted since it wrote that record, and no verdict on the earlier boot stands yet.
 bool holder_has_rebooted(const Sight& sight, const core::GuestView& view);
 
+// To which the guest has gone; nullptr: it is this domain's.
+const DomainConfig* other_domain_of(const Sight& sight, const core::GuestView& view);
+
 std::vector<core::GuestView> guests_by_name(const Sight& sight);
 // Why nothing is shown or done: none is called so.
 Error no_guest(const std::string& name);

@@ -188,6 +188,15 @@ auto runs_on(HostId host) {
   };
 }
 
+json::value no_target_called(const Config& config, const std::string& name) {
+  if (config.domains.size() <= 1) return no_host(name);
+  const bool is_domain = std::ranges::count(config.domains, name, &DomainConfig::name) != 0;
+  const auto what = is_domain ? name + " is a domain; name one of its hosts"
+                              : "no host of the cluster is called \"" + name + "\"";
+  return api::error_reply(
+      kUsage, Error{what + "; `wardomctl status --all` lists them", ErrorId::no_such_host});
+}
+
 }  // namespace
 
 // ---- guests that need not be protected ----------------------------------------------------------
@@ -330,7 +339,17 @@ GuestRouter::Record GuestRouter::resolve(const json::object& request,
     return std::nullopt;
   }
   auto view = member.guest_called(guest);
-  if (!view) answer(has_read_all(member) ? api::error_reply(kFailed, no_guest(guest)) : not_yet());
+  if (!view) {
+    auto unknown = no_guest(guest);
+    if (sight.config.domains.size() > 1)
+      unknown.message += " shows this domain's, and `wardomctl why " + guest + "` asks the others";
+    answer(has_read_all(member) ? api::error_reply(kFailed, unknown) : not_yet());
+  } else if (const auto* domain = other_domain_of(sight, *view)) {
+    answer(reply_error(kFailed, view->entry.name + " is in domain " + domain->name +
+                                    " now; run the command on a host there, such as " +
+                                    name_of_host(sight, view->owner)));
+    return std::nullopt;
+  }
   return view;
 }
 
@@ -403,7 +422,8 @@ void GuestRouter::migrate(const json::object& request, const control::Answer& an
   const auto& entry = view->entry;
   const auto to = asked->to.value_or("");
   const auto* target = member_called(sight, to);
-  if (!to.empty() && sight.config.find_host(to) == nullptr) return answer(no_host(to));
+  if (!to.empty() && sight.config.find_host(to) == nullptr)
+    return answer(no_target_called(sight.config, to));
   const auto host_word = to.empty() ? "HOST" : to;
   if (view->owner == kNoHost && (asked->home || (!to.empty() && target == nullptr)))
     return answer(reply_error(kFailed, entry.name + " runs on no host; run `wardomctl guest " +

@@ -231,17 +231,17 @@ void MigrationCheck::await_other_domain(const Running& check) {
   if (reply == nullptr || reply->request.at < check->asked || reply->request.target != named.id) {
     if (sight.loop.now().at < check->asked + kOtherDomainTimeout)
       return after(kOtherDomainPoll, check, &MigrationCheck::await_other_domain);
-    plan.refuse({"domain-silent", "the decider of " + domain + " does not answer",
-                 "see `wardomctl status --all`; its hosts must run this release, and reach " +
-                     sight.self.name + " on UDP port " + std::to_string(sight.config.beats.port)});
+    plan.refuse(
+        {"domain-silent", "the decider of " + domain + " does not answer",
+         "see `wardomctl status --all`; its hosts must be up, run this release, and reach " +
+             sight.self.name + " on UDP port " + std::to_string(sight.config.beats.port)});
     return finish(check);
   }
   const auto text = Names(sight).in_text(reply->text);
   const auto* target = sight.config.find_host(reply->target);
   if (target == nullptr) {
-    plan.refuse({"domain-refuses", domain + " cannot take it: " + text,
-                 check->ask.home ? "see `wardomctl status` there"
-                                 : "choose another host, or see `wardomctl status` there"});
+    plan.refuse(
+        {"domain-refuses", domain + " cannot take it: " + text, "see `wardomctl status` there"});
     return finish(check);
   }
   plan.targets = {{target->id, target->name}};

@@ -125,7 +125,10 @@ void MigrationDesk::migrate(const Call<api::MigrateGuest>& call) {
   if (!target) return answer(reply_error(kUsage, target.error().message));
   if (auto reply = early_reply(sight, *view, target.value(), asked.dry_run))
     return answer(std::move(*reply));
-  if (asked.home && target.value() == nullptr) return answer(already_on(sight.self.name));
+  if (asked.home && target.value() == nullptr)
+    return answer(reply_error(kFailed, view->entry.name +
+                                           " was not taken over from another domain; " +
+                                           "name a host in place of --home"));
   if (asked.balance && asked.balance->from != sight.self.name)
     return answer(
         reply_error(kFailed, view->entry.name + " has come to " + sight.self.name +

@@ -74,6 +74,12 @@ std::string unasked_text(const std::vector<api::SilentHost>& silent) {
   return text;
 }
 
+std::string other_domains_text(const Sight& sight) {
+  return sight.config.domains.size() > 1
+             ? "; a migration from another domain is known only on the hosts there"
+             : "";
+}
+
 }  // namespace
 
 void MigrationFinder::records(const Call<api::GetMigrationPage>& call) {
@@ -224,12 +230,12 @@ void MigrationFinder::search_one(const api::MigrationQuery& request, const contr
   const auto& about = request.about;
   if (about.empty()) return answer(reply_error(kUsage, "name a guest, or a migration's id"));
   search(request, kUsualListedMigrations,
-         [about, answer, then = std::move(then)](const auto& found, const auto& silent) {
+         [this, about, answer, then = std::move(then)](const auto& found, const auto& silent) {
            if (found.empty())
-             return answer(reply_error(kFailed, "no migration has the id \"" + about +
-                                                    "\", and none of such a guest is on record" +
-                                                    unasked_text(silent) +
-                                                    "; see `wardomctl migration list`"));
+             return answer(reply_error(
+                 kFailed, "no migration has the id \"" + about +
+                              "\", and none of such a guest is on record" + unasked_text(silent) +
+                              "; see `wardomctl migration list`" + other_domains_text(sight_())));
            const auto& first = found.front().record;
            for (const auto& other : found)
              if (other.record.id != first.id &&
@@ -270,7 +276,8 @@ void MigrationFinder::cancel(const Call<api::CancelMigration>& call) {
     const auto& record = found.record;
     const auto* source = member_called(sight_(), record.from);
     if (source == nullptr || has_ended(record.state))
-      return answer(reply_error(kFailed, cannot_cancel(record) + unasked_text(silent)));
+      return answer(reply_error(
+          kFailed, cannot_cancel(record) + unasked_text(silent) + other_domains_text(sight_())));
     relay_.ask(source->id,
                api::with_envelope(api::request_of<api::CancelMigrationHere>({record.id}), who),
                kCancelTimeout + kSourceAnswerMargin, answer);

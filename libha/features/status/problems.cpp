@@ -91,6 +91,16 @@ void add_room_problems(const StatusContext& sight, Problems& list) {
          {{"present", present}, {"several", core::Flag{present != 1}}, {"wanted", wanted}}});
 }
 
+void add_taken_guests(const Sight& sight, Problems& list) {
+  if (sight.config.domains.size() <= 1) return;
+  std::map<DomainId, std::vector<std::string>> taken;
+  for (const auto& view : sight.loop.member().guests())
+    if (const auto* from = sight.config.find_host(view.entry.away.from))
+      taken[from->domain].push_back(view.entry.name);
+  for (auto& [domain, names] : taken)
+    list.push_back({"guests-taken-over"_problem, {{}, std::move(names), domain}});
+}
+
 // Each host tells of its own.
 void add_clock_problem(const Sight& sight, Problems& list) {
   constexpr std::chrono::seconds kMostClockError{2};
@@ -171,6 +181,7 @@ Problems found_here(const StatusContext& sight) {
   add_clock_problem(sight, list);
   add_tls_problems(sight, list);
   add_room_problems(sight, list);
+  add_taken_guests(sight, list);
   if (sight.overview != nullptr) sight.overview->add_own_problems(sight, list);
   add_keeper_problems(sight, list);
   if (sight.health != nullptr) sight.health->add_problems(sight, list);

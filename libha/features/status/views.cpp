@@ -194,13 +194,6 @@ std::optional<api::Disarmed> disarmed_object(const core::Member& member) {
 }
 
 // The core names some host of that domain in place of the owner.
-const DomainConfig* other_domain_of(const Sight& sight, const core::GuestView& view) {
-  if (sight.config.domains.size() < 2 || sight.loop.member().evidence().has(view.owner))
-    return nullptr;
-  const auto* host = sight.config.find_host(view.owner);
-  return host == nullptr ? nullptr : sight.config.find_domain(host->domain);
-}
-
 GuestState guest_state(const Sight& sight, const core::GuestView& view) {
   if (other_domain_of(sight, view) != nullptr) return GuestState::unknown;
   const auto& entry = view.entry;

@@ -16,8 +16,6 @@ std::optional<api::Power> power_word(core::Power power);
 std::vector<std::vector<std::string>> split_groups(const Names& names, const core::Member& member);
 std::optional<unsigned> spare_hosts(const StatusContext& sight);
 std::optional<api::Disarmed> disarmed_object(const core::Member& member);
-// That has taken the guest over; nullptr: none has.
-const DomainConfig* other_domain_of(const Sight& sight, const core::GuestView& view);
 // One word for people, with what the guest's host reports of it.
 api::GuestState guest_state(const Sight& sight, const core::GuestView& view);
 // `state`: its guest_state().

@@ -8,6 +8,7 @@
 
 #include "libha/api/guest_state_text.hpp"
 #include "libha/core/base/host_text.hpp"
+#include "libha/features/guests/guest_names.hpp"
 #include "libha/features/health/health_views.hpp"
 #include "libha/features/pacemaker/pacemaker_desk.hpp"
 #include "libha/features/proof_text.hpp"

@@ -6,6 +6,7 @@
 #include "libha/base/input/text.hpp"
 #include "libha/base/text/join.hpp"
 #include "libha/core/base/host_text.hpp"
+#include "libha/features/guests/guest_names.hpp"
 #include "libha/features/status/down_problems.hpp"
 #include "libha/features/status/views.hpp"
 #include "libha/features/timeline/history/incident.hpp"

@@ -39,7 +39,8 @@ void look_at_state(virDomainPtr guest, GuestFacts& facts) {
       refusals.push_back({"paused", std::move(why), libvirt::kPausedRemedy});
   } else if (state != VIR_DOMAIN_RUNNING && state != VIR_DOMAIN_BLOCKED) {
     refusals.push_back({"not-running", "it does not run, so it cannot go live",
-                        "`wardomctl guest start " + facts.name + " --on HOST` starts it there"});
+                        "`wardomctl guest start " + facts.name +
+                            "` starts it; --on chooses a host of this domain"});
   }
 }
 
