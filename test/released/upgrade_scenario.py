@@ -209,7 +209,8 @@ class Fromed687a8(Upgrade):
         for host, (before, until_ms) in self.stored.items():
             after = self.read_stores(host, until_ms)
             for kind, items in before.items():
-                self.assertEqual(lost_items(items, after[kind]), [], f"{kind} of {host}")
+                self.assertEqual(lost_items(items, after[kind]), [],
+                                 f"{kind} of {host}, which are now {after[kind]}")
             filled |= {kind for kind, items in before.items() if items}
             verified = self.cluster.ctl(host, "audit", "verify")
             self.assertTrue(verified["intact"], verified)

@@ -63,6 +63,11 @@ struct Domains : Elected {
   void migrate(GuestId one, const Host& to) {
     d.order_move(*d.runner(one), {Ticket{++tickets}, one, to.id, ms(120000)});
   }
+  void switch_domain(std::size_t first, bool on, Duration lasts = ms(40000)) {
+    for (std::size_t at = first; at < first + kEach; ++at)
+      on ? d.power_on(*d.hosts[at], ms(100)) : strike_now(FaultKind::power_cut, at, ms(1000));
+    run_for(lasts);
+  }
   ArrivalReply ask(const Host& to, ArrivalRequest::Kind kind) {
     d.to_daemon(source, us(10), core::Input{core::AskForArrival{guest, to.id, kind}});
     run_for(ms(1000));
@@ -274,32 +279,47 @@ TEST_CASE("a_guardians_old_list_does_not_free_a_guest_that_went_round_and_left_a
   options.domains = 3;
   Domains site(options);
   auto& d = site.d;
-  const auto switch_domain = [&](std::size_t first, bool on) {
-    for (std::size_t at = first; at < first + kEach; ++at)
-      on ? d.power_on(*d.hosts[at], ms(100)) : site.strike_now(power_cut, at, ms(1000));
-    site.run_for(ms(40000));
-  };
   const auto arrives = [&](const Host& to) {
     site.migrate(site.guest, to);
     return site.within(ms(30000), [&] { return d.runner(site.guest) == &to; });
   };
   const std::size_t guardian = 2 * kEach;
-  switch_domain(0, false);
+  site.switch_domain(0, false);
   REQUIRE(d.runner(site.guest)->index >= guardian);
   REQUIRE(arrives(site.target));
   site.run_for(ms(10000));
-  switch_domain(guardian, false);
-  switch_domain(0, true);
+  site.switch_domain(guardian, false);
+  site.switch_domain(0, true);
   REQUIRE(arrives(site.source));
-  switch_domain(guardian, true);
+  site.switch_domain(guardian, true);
   REQUIRE(arrives(site.target));
   const auto started = d.qemus_started;
-  switch_domain(0, false);
-  switch_domain(0, true);
+  site.switch_domain(0, false);
+  site.switch_domain(0, true);
   CHECK(d.qemus_started == started);
   REQUIRE(arrives(*d.hosts[guardian]));
   site.run_for(ms(10000));
   CHECK(arrives(site.source));
+}
+
+TEST_CASE("a_guest_that_was_taken_back_from_a_dead_guardian_is_not_freed_by_its_old_list") {
+  Domains site(two_domains(1, 1));
+  if (GENERATE(false, true)) {
+    site.migrate(site.guest, site.target);
+    REQUIRE(site.within(ms(30000), [&] { return site.d.runner(site.guest) == &site.target; }));
+    site.switch_domain(kEach, false);
+  } else {
+    site.switch_domain(0, false);
+    site.switch_domain(kEach, false);
+    site.switch_domain(0, true);
+  }
+  REQUIRE(site.within(ms(60000), [&] { return site.settled(); }));
+  site.switch_domain(0, false);
+  const bool together = GENERATE(false, true);
+  site.switch_domain(0, true, together ? ms(0) : ms(60000));
+  site.switch_domain(kEach, true, ms(60000));
+  REQUIRE(site.settled());
+  CHECK(site.d.runner(site.guest)->domain == site.source.domain);
 }
 
 TEST_CASE("a_copy_waits_for_its_hosts_wardomd_and_keeps_its_guest_from_other_hosts") {

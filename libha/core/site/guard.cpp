@@ -19,11 +19,22 @@ constexpr Duration kAskAgainInterval = std::chrono::milliseconds{250};
 
 std::string domain_text(DomainId domain) { return "domain " + std::to_string(domain.value); }
 
-// The guest has since returned to the domain of `origin`, by way of a third one, and left it again.
+// The highest by which a domain lists the guest as taken over.
+Generation listed_as(const Decision& said, GuestId guest) {
+  Generation as;
+  for (const auto& takeover : said.takeovers)
+    for (const auto& taken : takeover.guests)
+      if (takeover.stands && taken.guest == guest) as = std::max(as, taken.as);
+  return as;
+}
+
+// The guest has since returned to the domain of `origin`, by a takeover or by way of a third
+// domain. It may have left again.
 bool is_outdated(const TakenGuest& taken, const Decision& origin) {
-  return taken.here && std::ranges::any_of(origin.ceded, [&](const CededGuest& ceded) {
-           return ceded.guest == taken.guest && ceded.generation > taken.as;
-         });
+  return listed_as(origin, taken.guest) > taken.as ||
+         (taken.here && std::ranges::any_of(origin.ceded, [&](const CededGuest& ceded) {
+            return ceded.guest == taken.guest && ceded.generation > taken.as;
+          }));
 }
 
 }  // namespace
@@ -316,6 +327,7 @@ const Claim* Guard::given_in_vain(GuestId guest, const OtherDomain& seen,
 std::vector<TakenGuest> Guard::lost_guests(const OtherDomain& seen,
                                            const std::vector<Takeover>& standing) const {
   std::vector<TakenGuest> lost;
+  const auto& said = seen.board().decision(seen.board().newest_decision().host).record;
   const auto has = [&](GuestId guest, const Origin& origin) {
     for (const auto& takeover : standing)
       for (const auto& taken : takeover.guests)
@@ -337,10 +349,11 @@ std::vector<TakenGuest> Guard::lost_guests(const OtherDomain& seen,
     if (entry.wanted != Wanted::running || entry.manager != Manager::wardom || entry.xml.empty() ||
         lost.size() >= kMaxCeded)
       continue;
-    // It may have been this domain's before: a record of then must not outlast this one.
+    // It may have been this domain's before: a record of then must not outlast this one, nor that
+    // domain's entry for it, by is_outdated().
+    const auto before = std::max(overflow_.last_of(guest), listed_as(said, guest));
     lost.push_back({guest, origin.generation, origin.host,
-                    std::max(overflow_.last_of(guest).next(), entry.generation),
-                    board_.has(origin.host)});
+                    std::max(before.next(), entry.generation), board_.has(origin.host)});
   }
   return lost;
 }
