@@ -372,7 +372,7 @@ std::string Domain::left_over_copy() {
     const auto* table = host->powered && host->joined ? table_of(*host) : nullptr;
     if (table == nullptr || lock_unproved(host->domain)) continue;
     for (const auto& copy : table->incoming)
-      if (copy.is_open())
+      if (copy.is_open() && !lock_unproved(hosts[copy.from.value - 1u]->domain))
         return "host " + std::to_string(host->id.value) + " still has a copy of " +
                truth(copy.guest)->name;
   }

@@ -322,6 +322,18 @@ TEST_CASE("a_guest_that_was_taken_back_from_a_dead_guardian_is_not_freed_by_its_
   CHECK(site.d.runner(site.guest)->domain == site.source.domain);
 }
 
+TEST_CASE("a_claim_of_a_domain_that_died_at_the_arrival_does_not_start_the_guest_again") {
+  Domains site(two_domains(1, 1));
+  site.migrate(site.guest, site.target);
+  while (site.stored(site.target) == nullptr) REQUIRE(site.next_step());
+  REQUIRE(site.stored(site.target)->phase == GuestPhase::claimed_incoming);
+  site.switch_domain(kEach, false);
+  REQUIRE(site.settled());
+  const auto started = site.d.qemus_started;
+  site.switch_domain(kEach, true, ms(60000));
+  CHECK(site.d.qemus_started == started);
+}
+
 TEST_CASE("a_copy_waits_for_its_hosts_wardomd_and_keeps_its_guest_from_other_hosts") {
   Domains site(two_domains(1, 1));
   site.migrate(site.guest, site.target);

@@ -102,7 +102,12 @@ bool NoSilence::is_reported(const Host& asked, const GuestTruth& guest) const {
       return problem.id.name == "guest-disks-stalled" &&
              std::ranges::count(problem.about.guests, guest.name) != 0;
     };
+    const auto is_delayed = [&](const core::Problem& problem) {
+      return problem.id.name == "guest-start-delayed" &&
+             std::ranges::count(problem.arguments, guest.name, &core::Argument::text) != 0;
+    };
     return std::ranges::any_of(member.down_guests(now), is_down_there) ||
+           std::ranges::any_of(member.problems(now), is_delayed) ||
            std::ranges::any_of(member.problems(now), is_stalled_there);
   });
 }

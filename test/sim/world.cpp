@@ -680,6 +680,14 @@ bool Domain::hook_allows(Host& host, GuestId guest, core::HookOp op) {
   if (!host.loop || host.daemon_hung) return false;
   const auto answer =
       host.loop->member().may_start(guest, truth(guest)->name, op, host.loop->now().at);
+  // Of a guest that its domain does not know, wardomd reads the other domains' tables.
+  const auto has_record = [&](const auto& other) {
+    const auto* table = other->domain == host.domain ? nullptr : table_of(*other);
+    return table != nullptr && std::ranges::any_of(table->guests, [&](const GuestEntry& entry) {
+             return entry.guest == guest && !entry.xml.empty();
+           });
+  };
+  if (!answer.known && std::ranges::any_of(hosts, has_record)) return false;
   if (answer.allowed && answer.known)
     to_daemon(host, us(50), core::Input{core::HookAllowed{guest, op}});
   if (answer.allowed) host.blocked.erase(guest);

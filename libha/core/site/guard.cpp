@@ -116,6 +116,11 @@ void Guard::note_company(bool able, Instant now) {
 // By which generation this domain knows the record that its guardian has taken over. What was a
 // third domain's before counts here by another one than there.
 Generation Guard::counted_here(const TakenGuest& taken) const {
+  // The table that had the record may have dropped it since.
+  for (const auto& takeover : board_.decision(board_.newest_decision().host).record.takeovers)
+    for (const auto& own : takeover.guests)
+      if (own.guest == taken.guest && own.from == taken.from && own.generation == taken.generation)
+        return own.as;
   const auto found = board_.guests().find(taken.guest);
   if (found != board_.guests().end())
     for (const auto& claim : found->second.claims)
