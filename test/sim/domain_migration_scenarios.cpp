@@ -334,6 +334,26 @@ TEST_CASE("a_claim_of_a_domain_that_died_at_the_arrival_does_not_start_the_guest
   CHECK(site.d.qemus_started == started);
 }
 
+TEST_CASE("a_guest_that_was_taken_back_before_its_guardian_had_started_it_runs_once") {
+  auto options = two_domains(1, 1);
+  Domains site(options);
+  for (std::size_t at = kEach; at < 2 * kEach; ++at)
+    site.command(at, core::Wish::maintain, site.d.hosts[at]->id);
+  site.switch_domain(0, false);
+  REQUIRE(site.d.runner(site.guest) == nullptr);
+  site.switch_domain(kEach, false);
+  site.switch_domain(0, true);
+  REQUIRE(site.within(ms(60000), [&] { return site.settled(); }));
+  site.switch_domain(0, false);
+  site.switch_domain(0, true, GENERATE(ms(0), ms(60000)));
+  site.switch_domain(kEach, true, ms(60000));
+  site.command(site.target.index, core::Wish::end_maintenance, site.target.id);
+  site.run_for(ms(10000));
+  REQUIRE(site.settled());
+  site.migrate(site.guest, site.target);
+  CHECK(site.within(ms(30000), [&] { return site.d.runner(site.guest) == &site.target; }));
+}
+
 TEST_CASE("a_copy_waits_for_its_hosts_wardomd_and_keeps_its_guest_from_other_hosts") {
   Domains site(two_domains(1, 1));
   site.migrate(site.guest, site.target);

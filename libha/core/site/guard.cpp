@@ -28,13 +28,23 @@ Generation listed_as(const Decision& said, GuestId guest) {
   return as;
 }
 
-// The guest has since returned to the domain of `origin`, by a takeover or by way of a third
-// domain. It may have left again.
-bool is_outdated(const TakenGuest& taken, const Decision& origin) {
-  return listed_as(origin, taken.guest) > taken.as ||
-         (taken.here && std::ranges::any_of(origin.ceded, [&](const CededGuest& ceded) {
-            return ceded.guest == taken.guest && ceded.generation > taken.as;
-          }));
+// This domain has since taken the guest back from the dead guardian, which has not read that yet.
+// `said` is the guardian's decision.
+bool is_taken_back(const TakenGuest& taken, const Decision& said, const Decision& mine) {
+  for (const auto& takeover : mine.takeovers) {
+    const bool unread = said.version <= takeover.version || said.looks_back;
+    if (takeover.domain != mine.guardian || !takeover.stands || !unread) continue;
+    for (const auto& own : takeover.guests)
+      if (own.guest == taken.guest && own.as > taken.as) return true;
+  }
+  return false;
+}
+
+// The guest has since returned to the domain of `origin`, by way of a third one, and left it again.
+bool is_ceded_anew(const TakenGuest& taken, const Decision& origin) {
+  return taken.here && std::ranges::any_of(origin.ceded, [&](const CededGuest& ceded) {
+           return ceded.guest == taken.guest && ceded.generation > taken.as;
+         });
 }
 
 }  // namespace
@@ -119,7 +129,8 @@ Generation Guard::counted_here(const TakenGuest& taken) const {
   // The table that had the record may have dropped it since.
   for (const auto& takeover : board_.decision(board_.newest_decision().host).record.takeovers)
     for (const auto& own : takeover.guests)
-      if (own.guest == taken.guest && own.from == taken.from && own.generation == taken.generation)
+      if (own.guest == taken.guest && own.from == taken.from && !board_.has(own.from) &&
+          own.generation == taken.generation)
         return own.as;
   const auto found = board_.guests().find(taken.guest);
   if (found != board_.guests().end())
@@ -168,7 +179,7 @@ void Guard::look_back(OwnCell<Decision>& cell, Turn& turn) {
     if (takeover.domain != settings_.own) continue;
     if (!takeover.stands && !over) return again();
     for (const auto& taken : takeover.guests)
-      if (!is_outdated(taken, cell.wanted()))
+      if (!is_taken_back(taken, *said, cell.wanted()) && !is_ceded_anew(taken, cell.wanted()))
         ceded.push_back({taken.guest, counted_here(taken), guardian, board.lead().host, taken.here,
                          taken.bid});
   }
@@ -355,7 +366,7 @@ std::vector<TakenGuest> Guard::lost_guests(const OtherDomain& seen,
         lost.size() >= kMaxCeded)
       continue;
     // It may have been this domain's before: a record of then must not outlast this one, nor that
-    // domain's entry for it, by is_outdated().
+    // domain's entry for it, by is_taken_back().
     const auto before = std::max(overflow_.last_of(guest), listed_as(said, guest));
     lost.push_back({guest, origin.generation, origin.host,
                     std::max(before.next(), entry.generation), board_.has(origin.host)});
@@ -486,7 +497,7 @@ void Guard::settle_taken(DomainId domain, OtherDomain& seen, OwnCell<Decision>& 
     mine.ceded.insert(mine.ceded.end(), home.begin(), home.end());
   }
   const auto noted = [&](const TakenGuest& taken) {
-    if (is_outdated(taken, *leading)) return true;
+    if (is_ceded_anew(taken, *leading)) return true;
     return taken.here && std::any_of(leading->ceded.begin(), leading->ceded.end(),
                                      [&](const CededGuest& ceded) {
                                        return ceded.guest == taken.guest && ceded.there &&
