@@ -4,6 +4,7 @@
 #include <cstdio>
 
 #include "libha/core/base/fourth_level.hpp"
+#include "libha/wire/decision.hpp"
 
 namespace wardom::sim {
 namespace {
@@ -681,11 +682,20 @@ bool Domain::hook_allows(Host& host, GuestId guest, core::HookOp op) {
   const auto answer =
       host.loop->member().may_start(guest, truth(guest)->name, op, host.loop->now().at);
   // Of a guest that its domain does not know, wardomd reads the other domains' tables.
+  const auto has_ceded = [&](const Host& member) {
+    Decision last;
+    for (const auto& one : mates(member))
+      if (const auto* cell = store.cell({Region::decision, one->id.value}).newest())
+        if (auto said = wire::decode_decision(cell->payload, cell->level).value();
+            said.version > last.version)
+          last = std::move(said);
+    return std::ranges::count(last.ceded, guest, &CededGuest::guest) != 0;
+  };
   const auto has_record = [&](const auto& other) {
     const auto* table = other->domain == host.domain ? nullptr : table_of(*other);
     return table != nullptr && std::ranges::any_of(table->guests, [&](const GuestEntry& entry) {
              return entry.guest == guest && !entry.xml.empty();
-           });
+           }) && !has_ceded(*other);
   };
   if (!answer.known && std::ranges::any_of(hosts, has_record)) return false;
   if (answer.allowed && answer.known)
