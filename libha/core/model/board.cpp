@@ -12,20 +12,13 @@ namespace wardom::core {
 
 const char* to_text(GuestPhase phase) {
   switch (phase) {
-    case GuestPhase::assigned:
-      return "assigned";
-    case GuestPhase::claimed:
-      return "claimed";
-    case GuestPhase::starting:
-      return "starting";
-    case GuestPhase::holding:
-      return "holding";
-    case GuestPhase::yielded:
-      return "yielded";
-    case GuestPhase::refused:
-      return "refused";
-    case GuestPhase::claimed_incoming:
-      return "incoming";
+    case GuestPhase::assigned: return "assigned";
+    case GuestPhase::claimed: return "claimed";
+    case GuestPhase::starting: return "starting";
+    case GuestPhase::holding: return "holding";
+    case GuestPhase::yielded: return "yielded";
+    case GuestPhase::refused: return "refused";
+    case GuestPhase::claimed_incoming: return "incoming";
   }
   return "?";
 }
@@ -45,8 +38,9 @@ const Claim* highest(const std::vector<Claim>& claims, Rank rank) {
 const Claim* GuestFacts::newest() const {
   return highest(claims, [this](const Claim& claim) {
     const auto phase = claim.entry->phase;
-    const bool elsewhere = never_held(*claim.entry) ||
-                           (phase == GuestPhase::claimed_incoming && comes_from(claim) != nullptr);
+    const bool elsewhere =
+        never_held(*claim.entry) ||
+        (phase == GuestPhase::claimed_incoming && comes_from(claim) != nullptr);
     return std::tuple(!elsewhere, recorded_by(*claim.entry), is_active(phase),
                       !is_tombstone(*claim.entry));
   });
@@ -97,9 +91,9 @@ bool Board::has_last_word(HostId host) const {
   return std::any_of(all.begin(), all.end(), [&](const auto& one) {
     const auto& claims = one.second.claims;
     return std::any_of(claims.begin(), claims.end(), [&](const Claim& claim) {
-      return claim.host == host &&
-             (claim.entry->generation == one.second.top || one.second.newest()->host == host ||
-              one.second.record()->host == host);
+      return claim.host == host && (claim.entry->generation == one.second.top ||
+                                    one.second.newest()->host == host ||
+                                    one.second.record()->host == host);
     });
   });
 }
@@ -649,8 +643,8 @@ void Board::add_taken(const Decision& leading, std::map<GuestId, GuestFacts>& al
         given_up.held_before = {};
         given_up.parting = false;
         given_up.anew = Anew::no;
-        const bool sent_here =
-            taken.bid != BidNumber{} && is_sent(entry) && has(entry.hand_over->other);
+        const bool sent_here = taken.bid != BidNumber{} && is_sent(entry) &&
+                               has(entry.hand_over->other);
         if (sent_here)
           given_up.hand_over->generation = taken.as.next();
         else

@@ -26,7 +26,7 @@ struct Kept {
   std::optional<Instant> read_issued;  // issue of the newest completed read
   std::string error;
   Level level{kFirstLevel};  // of what stands there
-  Sequence promised;         // the newest write that its owner says was acknowledged
+  Sequence promised;  // the newest write that its owner says was acknowledged
   // The cell can be relied upon: what stands there is known.
   bool known() const { return health == CellHealth::valid || health == CellHealth::empty; }
   // An acknowledged write cannot be read (yet): what it says is unknown.
@@ -53,9 +53,9 @@ struct Standing {
 };
 
 struct GuestFacts {
-  std::vector<Claim> claims;       // every entry, of any phase, in host order
-  std::vector<Standing> standing;  // the word of the leading decider: at most one
-  Generation top;                  // highest generation seen anywhere
+  std::vector<Claim> claims;         // every entry, of any phase, in host order
+  std::vector<Standing> standing;    // the word of the leading decider: at most one
+  Generation top;                    // highest generation seen anywhere
   // Whose guest it is: the highest generation among those who have it or gave it up, the active
   // one first. A refusal says only "not here": it counts where there is nothing else; and so does
   // what is on its way to a host: the one that it comes from knows it better until it is held.
@@ -71,7 +71,7 @@ struct GuestFacts {
 
 // The domain lock as the ballot cells show it: the highest version that is known to be decided.
 struct LockWord {
-  LockVersion version;  // 0: nobody ever owned the lock
+  LockVersion version;   // 0: nobody ever owned the lock
   LockValue value;
   bool released{false};  // by its owner's own word
   // Two cells name different owners for this version: the volume is not to be trusted.

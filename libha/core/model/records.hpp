@@ -27,21 +27,21 @@ inline constexpr std::size_t kMaxDomainHosts = 128;  // CPG's fixed arrays (libc
 inline constexpr std::size_t kMaxGuestXmlBytes = 256 * 1024;
 inline constexpr std::size_t kMaxGuestsPerHost = 1024;
 inline constexpr std::size_t kMaxAssignments = 2048;  // standing in one domain at a time
-inline constexpr std::size_t kMaxRuleWords = 16;      // groups, or labels, of one guest
-inline constexpr std::size_t kMaxWordBytes = 64;      // of a group or label
-inline constexpr std::size_t kMaxNeeds = 64;          // of one guest
-inline constexpr std::size_t kMaxOffers = 2048;       // of one host
-inline constexpr std::size_t kMaxOfferBytes = 255;    // of a need or offer
-inline constexpr std::size_t kMaxMissing = 1024;      // needs of others' guests that a host names
-inline constexpr std::size_t kMaxAfter = 16;          // guests that one guest starts after
-inline constexpr std::size_t kMaxCopiedDisks = 32;    // of one guest
+inline constexpr std::size_t kMaxRuleWords = 16;   // groups, or labels, of one guest
+inline constexpr std::size_t kMaxWordBytes = 64;   // of a group or label
+inline constexpr std::size_t kMaxNeeds = 64;       // of one guest
+inline constexpr std::size_t kMaxOffers = 2048;    // of one host
+inline constexpr std::size_t kMaxOfferBytes = 255; // of a need or offer
+inline constexpr std::size_t kMaxMissing = 1024;   // needs of others' guests that a host names
+inline constexpr std::size_t kMaxAfter = 16;       // guests that one guest starts after
+inline constexpr std::size_t kMaxCopiedDisks = 32;  // of one guest
 inline constexpr std::size_t kMaxDiskPathBytes = 1000;
 inline constexpr std::size_t kMaxAddressBytes = 45;  // of an IPv4 or IPv6 address, as a text
-inline constexpr std::size_t kMaxWishes = 32;        // in one decision
-inline constexpr std::size_t kMaxTakeovers = 16;     // in one decision
-inline constexpr std::size_t kMaxCeded = 4096;       // guests that one domain has lost to others
-inline constexpr std::size_t kMaxSought = 2048;      // guests that one domain has no place for
-inline constexpr std::size_t kMaxBids = 64;          // for such guests of others, at a time
+inline constexpr std::size_t kMaxWishes = 32;      // in one decision
+inline constexpr std::size_t kMaxTakeovers = 16;   // in one decision
+inline constexpr std::size_t kMaxCeded = 4096;     // guests that one domain has lost to others
+inline constexpr std::size_t kMaxSought = 2048;    // guests that one domain has no place for
+inline constexpr std::size_t kMaxBids = 64;        // for such guests of others, at a time
 inline constexpr std::size_t kMaxVerdicts = 512;
 inline constexpr std::size_t kMaxUnasked = 8;  // dead hosts that a slot names; more: all are asked
 inline constexpr std::size_t kMaxOperatorBytes = 100;  // who asked for something, for the record
@@ -57,10 +57,10 @@ using MemberSet = std::bitset<kMaxDomainHosts>;
 
 // What a host has to give, for placement.
 struct Load {
-  std::uint32_t cpu_permille{0};  // busy share of all cores over the last seconds, 0..1000
+  std::uint32_t cpu_permille{0};       // busy share of all cores over the last seconds, 0..1000
   std::uint32_t cpus{0};
   std::uint64_t memory_total_mib{0};
-  std::uint64_t memory_free_mib{0};  // MemAvailable
+  std::uint64_t memory_free_mib{0};    // MemAvailable
   friend bool operator==(const Load&, const Load&) = default;
 };
 
@@ -106,7 +106,7 @@ struct BeatWord {
   // A grant (outage.hpp): the sender has timed this life of the addressee anew since it had
   // the request. Zero: none.
   Incarnation granted_to;
-  std::uint64_t granted{0};  // the request's own number
+  std::uint64_t granted{0};       // the request's own number
   DirectoryWord granted_under;
   FenceWord fence{};  // this and the reply from format level 3 on
   FenceReply fence_reply{};
@@ -142,28 +142,28 @@ struct OutageRecord {
 // One heartbeat datagram. Sent to every other member on both links, and at once when
 // decision_sequence or table_sequence has grown: that is the nudge "look at my block".
 struct Beat {
-  Level level{kFirstLevel};  // that it is written in: the domain's, as its sender knows it
-  Levels speaks;             // what the sender's wardomd speaks
+  Level level{kFirstLevel};          // that it is written in: the domain's, as its sender knows it
+  Levels speaks;                     // what the sender's wardomd speaks
   HostId from;
   Incarnation incarnation;
   DaemonEpoch epoch;
   Link link{Link::mgmt};
-  Sequence sequence;     // per (sender's daemon run, link); strictly grows
-  std::uint64_t run{0};  // drawn at each daemon start; a new run resets `sequence`
+  Sequence sequence;                 // per (sender's daemon run, link); strictly grows
+  std::uint64_t run{0};              // drawn at each daemon start; a new run resets `sequence`
   // Of the sender's wardom.toml: the upper half of who the members are, views need equality; the
   // lower half of the whole file.
   std::uint64_t config_digest{0};
-  MemberSet sees_mgmt;  // whom the sender hears on each link, itself included
+  MemberSet sees_mgmt;               // whom the sender hears on each link, itself included
   MemberSet sees_storage;
-  MemberSet sees_disk;         // whose slot moves, as read by the sender
-  Sequence slot_sequence;      // newest acknowledged write of its own slot, 0: none
-  Sequence decision_sequence;  // newest acknowledged write of its own decision cell
-  Sequence ballot_sequence;    // newest acknowledged write of its own ballot cell
-  Sequence table_sequence;     // newest acknowledged write of its own host table
-  LockVersion given_up;        // the sender's life never acts under it again; 0: none
-  bool volume_ok{false};       // own writes and reads complete in time
-  bool hypervisor_ok{false};   // libvirt answers
-  bool leaving{false};         // "I am going": an orderly stop of the daemon
+  MemberSet sees_disk;               // whose slot moves, as read by the sender
+  Sequence slot_sequence;            // newest acknowledged write of its own slot, 0: none
+  Sequence decision_sequence;        // newest acknowledged write of its own decision cell
+  Sequence ballot_sequence;          // newest acknowledged write of its own ballot cell
+  Sequence table_sequence;           // newest acknowledged write of its own host table
+  LockVersion given_up;              // the sender's life never acts under it again; 0: none
+  bool volume_ok{false};             // own writes and reads complete in time
+  bool hypervisor_ok{false};         // libvirt answers
+  bool leaving{false};               // "I am going": an orderly stop of the daemon
   // "I stop, and may be back at once": an orderly stop that is no leaving, as in an upgrade.
   bool restarting{false};
   // The proof `released` (proofs.md): the keeper has recorded that `incarnation` holds no guest,
@@ -178,14 +178,14 @@ struct Beat {
   RingId ring;
   // Outside that ring nobody casts the device's vote under an earlier version, nor ever will.
   LockVersion cleared;
-  std::uint64_t device_digest{0};  // of what corosync.conf says of the device; 0: there is none
+  std::uint64_t device_digest{0};    // of what corosync.conf says of the device; 0: there is none
   // What the sender knows of it, where the leading decision does not say so yet. Several take
   // turns.
   LyingBmc lying_bmc;
   BmcSessions bmcs;
-  std::uint64_t grants_given{0};  // in this run, to anybody; from format level 3 on
-  WallTime sent;                  // by its sender's wall clock; from format level 3 on
-  BeatWord word;                  // to this host; sent ones are made for each addressee
+  std::uint64_t grants_given{0};     // in this run, to anybody; from format level 3 on
+  WallTime sent;                     // by its sender's wall clock; from format level 3 on
+  BeatWord word;                     // to this host; sent ones are made for each addressee
   OutageRecord outage{};
   bool lacks_volume() const { return outage.heartbeats_late || request != 0; }
   friend bool operator==(const Beat&, const Beat&) = default;
@@ -242,12 +242,12 @@ struct WatchedDevices {
 // host and the sequence stand in the cell's header.
 struct Slot {
   SlotState state{SlotState::joining};
-  Bits128 boot_id;          // /proc/sys/kernel/random/boot_id
-  Bits128 machine_id;       // /etc/machine-id
-  Bits128 dmi_uuid;         // zero where the machine has none
-  std::uint64_t raw_ns{0};  // CLOCK_MONOTONIC_RAW just before this write was submitted
-  std::uint32_t t_f_ms{0};  // feed window; 0 with no_lease
-  std::uint32_t w_ms{0};    // watchdog's measured worst time; 0: no lease is published
+  Bits128 boot_id;                // /proc/sys/kernel/random/boot_id
+  Bits128 machine_id;             // /etc/machine-id
+  Bits128 dmi_uuid;               // zero where the machine has none
+  std::uint64_t raw_ns{0};        // CLOCK_MONOTONIC_RAW just before this write was submitted
+  std::uint32_t t_f_ms{0};        // feed window; 0 with no_lease
+  std::uint32_t w_ms{0};          // watchdog's measured worst time; 0: no lease is published
   std::uint64_t w_fingerprint{0};
   DaemonEpoch daemon_epoch;
   // A start that a daemon of an earlier epoch had listed is not settled: its claim still counts.
@@ -263,13 +263,13 @@ struct Slot {
   // It may outlive its window by the grants of others (outage.hpp), so its silence proves
   // nothing to whoever is not asked for one; and of the directory, it asks all but these.
   bool rides_out{false};
-  std::vector<HostId> unasked;  // at most kMaxUnasked
+  std::vector<HostId> unasked;    // at most kMaxUnasked
   // The change of the volume (VolumeUse) for which it writes nothing but this slot, and publishes
   // no lease; 0: none. `reaches`: and it can use the volume that this one is being moved to.
   std::uint64_t held{0};
   bool reaches{false};
-  bool seeks{false};      // it decides, and its decision names guests that seek a place
-  std::string host_name;  // for people; at most 64 bytes
+  bool seeks{false};              // it decides, and its decision names guests that seek a place
+  std::string host_name;          // for people; at most 64 bytes
   MajorityTerms majority;
   // Its keeper found an earlier boot of this very machine in the slot, and saw that stand still.
   // From format level 3 on.
@@ -294,12 +294,7 @@ enum class LeaseState : std::uint8_t { none = 0, held = 1, ending = 2, ended = 3
 
 // Why acting is allowed. `none` never stands on the volume.
 enum class Proof : std::uint8_t {
-  none = 0,
-  power_off = 1,
-  lease_expired = 2,
-  rebooted = 3,
-  released = 4,
-  operator_word = 5
+  none = 0, power_off = 1, lease_expired = 2, rebooted = 3, released = 4, operator_word = 5
 };
 
 // A stored, never-withdrawn statement about an incarnation: dead, with its proof.
@@ -323,12 +318,7 @@ inline constexpr const char* kUnrecordedDeath =
     "died while its wardomd could not record changes of guests";
 
 enum class Cause : std::uint8_t {
-  protect = 0,
-  verdict = 1,
-  retry = 2,
-  operator_word = 3,
-  yielded = 4,
-  start = 5,
+  protect = 0, verdict = 1, retry = 2, operator_word = 3, yielded = 4, start = 5,
   migrate = 6,  // `from` holds it, and hands it over live
   fenced = 7    // no verdict: a storage fence has ended the claim of `from`; level 3
 };
@@ -346,7 +336,7 @@ struct Assignment {
   DaemonEpoch target_epoch;
   LockVersion version;
   Cause cause{Cause::protect};
-  HostId from;  // whose table holds the guest's XML; kNoHost: the target's own
+  HostId from;                   // whose table holds the guest's XML; kNoHost: the target's own
   Incarnation from_incarnation;
   // The claims that no longer count: (host, incarnation) of every earlier claim ended by a verdict,
   // a yield or a refusal known to the decider.
@@ -449,7 +439,7 @@ struct GuestWishes {
   std::optional<IsolationResponse> isolation;  // none: as the holder's wardom.toml says
   FailureResponses on_failure{};               // by Failure; none: as the holder's wardom.toml says
   GuestRules rules;
-  std::vector<GuestId> after;  // it starts once these are up (waves.hpp)
+  std::vector<GuestId> after;                  // it starts once these are up (waves.hpp)
   UpWhen up_when;
   MigrationSettings migration{};
   bool pinned{false};  // balancing leaves it where it is; level 2
@@ -492,8 +482,8 @@ struct TakenGuest {
   HostId from;            // whose table has its record
   // By which it counts here, as a guest that was given up: above all that was known of it here.
   Generation as;
-  bool here{false};  // a host of the new domain has had it since: that record is history
-  BidNumber bid{};   // none: its domain was dead
+  bool here{false};       // a host of the new domain has had it since: that record is history
+  BidNumber bid{};        // none: its domain was dead
   friend bool operator==(const TakenGuest&, const TakenGuest&) = default;
 };
 struct Takeover {
@@ -521,7 +511,7 @@ struct Maintenance {
   bool on{true};        // else it is over, and the guests that went for it are to come home
   bool restart{false};  // those that cannot go live may be shut down, and start elsewhere
   WallTime since;
-  std::string by;  // for people, at most 100 bytes
+  std::string by;       // for people, at most 100 bytes
   friend bool operator==(const Maintenance&, const Maintenance&) = default;
 };
 
@@ -561,7 +551,7 @@ struct Decision {
   std::optional<Disarmed> disarmed{};  // none: armed
   // The split groups, each by host id, the deciding one first; empty: the domain is whole.
   std::vector<std::vector<HostId>> groups{};
-  DomainId domain{};                   // whose lock `version` is of
+  DomainId domain{};  // whose lock `version` is of
   std::vector<LyingBmc> lying_bmcs{};  // by host id, each host once; at most kMaxDomainHosts
   std::vector<WishesOf> wishes{};      // each guest once; at most kMaxWishes
   // Who takes this domain's guests over once all its hosts are dead; 0: nobody.
@@ -569,10 +559,10 @@ struct Decision {
   // They may have been since the last decision: nothing is assigned until the guardian's word is
   // known.
   bool looks_back{false};
-  std::vector<Takeover> takeovers{};  // from others, at most kMaxTakeovers
-  std::vector<CededGuest> ceded{};    // to others, each guest once; at most kMaxCeded
-  std::vector<GuestId> seeks{};       // have no place here; at most kMaxSought
-  std::vector<Bid> bids{};            // for such guests of others; at most kMaxBids
+  std::vector<Takeover> takeovers{};   // from others, at most kMaxTakeovers
+  std::vector<CededGuest> ceded{};     // to others, each guest once; at most kMaxCeded
+  std::vector<GuestId> seeks{};        // have no place here; at most kMaxSought
+  std::vector<Bid> bids{};             // for such guests of others; at most kMaxBids
   // That it is written in. The highest one of a domain's decisions is the domain's level.
   Level level{kFirstLevel};
   core::HealthRuling health{};  // from format level 2 on
@@ -598,8 +588,8 @@ struct Owner {
 // One host that may ballot for a domain's lock.
 struct Proposer {
   HostId host;
-  bool guardian{false};    // of another domain
-  std::uint8_t weight{1};  // 0..15
+  bool guardian{false};     // of another domain
+  std::uint8_t weight{1};   // 0..15
   friend bool operator==(const Proposer&, const Proposer&) = default;
 };
 inline constexpr std::size_t kMaxProposers = 128;
@@ -630,12 +620,7 @@ struct Ballot {
 
 // Where a guest stands on a host. The transitions stand in core/model/guest_life.hpp.
 enum class GuestPhase : std::uint8_t {
-  assigned = 0,
-  claimed = 1,
-  starting = 2,
-  holding = 3,
-  yielded = 4,
-  refused = 5,
+  assigned = 0, claimed = 1, starting = 2, holding = 3, yielded = 4, refused = 5,
   claimed_incoming = 6
 };
 
@@ -716,21 +701,21 @@ struct Away {
 // One protected guest in its host's table.
 struct GuestEntry : GuestWishes {
   GuestId guest;
-  std::string name;  // libvirt's name, at most 255 bytes
+  std::string name;               // libvirt's name, at most 255 bytes
   Generation generation;
   GuestPhase phase{GuestPhase::assigned};
   // Claimed, or refused since, by a host that had it before: by which generation that was. So what
   // it recorded then goes on to be the newest that is known of the guest. 0: it never had it.
   Generation held_before;
-  Incarnation holder;  // of the host that put the guest into this phase; a later
-                       // incarnation keeps the entry as history, and owns nothing by it
-  DaemonEpoch epoch;   // of the daemon that claimed it
+  Incarnation holder;             // of the host that put the guest into this phase; a later
+                                  // incarnation keeps the entry as history, and owns nothing by it
+  DaemonEpoch epoch;              // of the daemon that claimed it
   Wanted wanted{Wanted::running};
   Manager manager{Manager::wardom};
   // New starts in a row that followed from its own failures. Under Pacemaker: 1 from a failure
   // until it runs again.
   std::uint16_t failures{0};
-  Anew anew{Anew::no};  // while it parts for one, and in the yield
+  Anew anew{Anew::no};        // while it parts for one, and in the yield
   // Its isolation response has begun, or it has failed, or, where it is wanted stopped, Pacemaker
   // has it stopped: its holder ends it and will yield it, come what may.
   bool parting{false};
@@ -738,22 +723,22 @@ struct GuestEntry : GuestWishes {
   // that as it was.
   bool renews{false};
   std::optional<HandOver> hand_over;
-  bool up{false};  // since its start here, by `up_when`; refused arrival: it ran
+  bool up{false};                 // since its start here, by `up_when`; refused arrival: it ran
   Home home;
   // What its definition takes for granted, each as "KIND:NAME": "bridge:br0", "machine:pc-q35-7.2".
   std::vector<std::string> needs;
   std::uint64_t memory_kib{0};
   std::uint32_t vcpus{0};
-  LockVersion under;                // the lock version of the assignment it rests on
-  RecoveryId recovery;              // zero unless it came here by a recovery
-  WallTime since;                   // of the phase
-  std::string reason;               // why refused or yielded, for people, at most 500 bytes
+  LockVersion under;              // the lock version of the assignment it rests on
+  RecoveryId recovery;            // zero unless it came here by a recovery
+  WallTime since;                 // of the phase
+  std::string reason;             // why refused or yielded, for people, at most 500 bytes
   std::vector<std::string> waived;  // host-local things that the operator accepted by name
   LocalDisks local_disks{};
-  HostId recovered_from{};  // the dead host that balancing takes it back to; level 2
-  std::string xml;          // full libvirt XML, inactive, secrets included
-  Instant defined_at{};     // when `holder` saw that change, on its clock; level 3
-  bool broke_apart{false};  // until the shutdown of the domain stopped it; level 4
+  HostId recovered_from{};        // the dead host that balancing takes it back to; level 2
+  std::string xml;                // full libvirt XML, inactive, secrets included
+  Instant defined_at{};           // when `holder` saw that change, on its clock; level 3
+  bool broke_apart{false};        // until the shutdown of the domain stopped it; level 4
   Away away{};
   std::optional<Failure> failed_by{};  // under Pacemaker, until it runs again; level 4
   Replicas replicas{};
@@ -839,7 +824,7 @@ struct HostTable {
   // Level 4.
   std::vector<NfsClient> nfs_clients{};
   std::vector<LockRelease> lock_releases{};
-  std::uint8_t newest_setting_tag{0};    // that its writer obeys
+  std::uint8_t newest_setting_tag{0};  // that its writer obeys
   std::vector<IncomingCopy> incoming{};  // each guest once
   // The CA of its certificate for migrations, as PEM, where `tls-setup` has made that and the
   // cluster has other domains.
@@ -850,9 +835,9 @@ struct HostTable {
 // What the formatter wrote, in the superblock.
 struct Geometry {
   Bits128 volume_uuid;
-  std::string cluster;               // cluster.name, at most 64 bytes
-  std::uint32_t hosts{0};            // highest host id, 2..2000
-  std::uint32_t domains{0};          // highest domain id, 1..250
+  std::string cluster;            // cluster.name, at most 64 bytes
+  std::uint32_t hosts{0};         // highest host id, 2..2000
+  std::uint32_t domains{0};       // highest domain id, 1..250
   std::uint32_t decision_blocks{0};  // 4 KiB blocks of one decision extent
   std::uint32_t table_blocks{0};     // 4 KiB blocks of one table extent
   std::uint32_t t_f_ms{0};

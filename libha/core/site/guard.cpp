@@ -189,8 +189,8 @@ void Guard::look_back(OwnCell<Decision>& cell, Turn& turn) {
     if (!takeover.stands && !over) return again();
     for (const auto& taken : takeover.guests)
       if (!is_taken_back(taken, *said, cell.wanted()) && !is_ceded_anew(taken, cell.wanted()))
-        ceded.push_back(
-            {taken.guest, counted_here(taken), guardian, board.lead().host, taken.here, taken.bid});
+        ceded.push_back({taken.guest, counted_here(taken), guardian, board.lead().host, taken.here,
+                         taken.bid});
   }
   auto& mine = cell.change();
   for (const auto& one : ceded) {
@@ -203,19 +203,13 @@ void Guard::look_back(OwnCell<Decision>& cell, Turn& turn) {
     // It may have been the guardian's own before, and found no place here in time. A third domain's
     // stays listed: that one is to find it here.
     for (auto& takeover : mine.takeovers)
-      if (takeover.domain == guardian)
-        std::erase_if(takeover.guests,
-                      [&](const TakenGuest& taken) { return taken.guest == one.guest; });
+      if (takeover.domain == guardian) std::erase_if(takeover.guests,
+                    [&](const TakenGuest& taken) { return taken.guest == one.guest; });
   }
   mine.looks_back = false;
   look_back_.reset();
   if (!ceded.empty())
-    turn.note({Severity::warning,
-               "guard",
-               {},
-               {},
-               {},
-               {},
+    turn.note({Severity::warning, "guard", {}, {}, {}, {},
                "all hosts were dead: " + domain_text(guardian) + " has taken over " +
                    std::to_string(ceded.size()) + " guests, which stay there"});
 }
@@ -261,8 +255,9 @@ void Guard::watch(DomainId domain, OwnCell<Decision>& cell, bool armed, const Fi
   settle_taken(domain, *seen, cell, turn.now.at);
   const auto asked = [&] {
     const auto& all = cell.wanted().takeovers;
-    return std::find_if(all.begin(), all.end(),
-                        [&](const Takeover& one) { return one.domain == domain && !one.stands; });
+    return std::find_if(all.begin(), all.end(), [&](const Takeover& one) {
+      return one.domain == domain && !one.stands;
+    });
   };
   const auto& wards = settings_.wards;
   const bool guarded = std::find(wards.begin(), wards.end(), domain) != wards.end();
@@ -276,14 +271,9 @@ void Guard::watch(DomainId domain, OwnCell<Decision>& cell, bool armed, const Fi
     if (const auto at = asked(); at != cell.wanted().takeovers.end()) {
       auto& all = cell.change().takeovers;
       std::erase_if(all, [&](const Takeover& one) { return one.domain == domain && !one.stands; });
-      turn.note({Severity::notice,
-                 "guard",
-                 {},
-                 {},
-                 {},
-                 {},
-                 "the guests of " + domain_text(domain) +
-                     " are left to it: " + (armed ? seen->life() : "this domain is disarmed")});
+      turn.note({Severity::notice, "guard", {}, {}, {}, {},
+                 "the guests of " + domain_text(domain) + " are left to it: " +
+                     (armed ? seen->life() : "this domain is disarmed")});
     }
     ward = {};
     return;
@@ -304,12 +294,7 @@ void Guard::watch(DomainId domain, OwnCell<Decision>& cell, bool armed, const Fi
   }
   const bool ever_lived = seen->board().highest_version() != LockVersion{};
   if (ever_lived && !std::exchange(ward.told, true))
-    turn.note({Severity::warning,
-               "guard",
-               {},
-               {},
-               {},
-               {},
+    turn.note({Severity::warning, "guard", {}, {}, {}, {},
                "every host of " + domain_text(domain) + " is dead or has left"});
   // What they had under way may still land, also in the cells that are to be read.
   const auto drained = drained_at(*seen, now);
@@ -447,12 +432,7 @@ void Guard::ask(DomainId domain, Ward& ward, OtherDomain& seen, OwnCell<Decision
   if (ward.obstacle) return;
   ward.seen_to = false;
   cell.change().takeovers.push_back({domain, seen.board().highest_version(), false, {}});
-  turn.note({Severity::notice,
-             "guard",
-             {},
-             {},
-             {},
-             {},
+  turn.note({Severity::notice, "guard", {}, {}, {}, {},
              "the guests of " + domain_text(domain) + " are asked for"});
 }
 
@@ -481,12 +461,7 @@ void Guard::take(Ward& ward, OtherDomain& seen, OwnCell<Decision>& cell, std::si
                       });
     return left || tells_of(takeover.guests, ceded.guest);
   });
-  turn.note({Severity::error,
-             "guard",
-             {},
-             {},
-             {},
-             {},
+  turn.note({Severity::error, "guard", {}, {}, {}, {},
              domain_text(domain) + " is dead: this domain takes over its " +
                  std::to_string(takeover.guests.size()) + " guests"});
 }
@@ -535,8 +510,8 @@ void Guard::settle_taken(DomainId domain, OtherDomain& seen, OwnCell<Decision>& 
     std::vector<CededGuest> home;  // what hosts here have refused is no record of it any more
     for (const auto& taken : all[i].guests)
       if (unplaced(taken))
-        home.push_back(
-            {taken.guest, guests.at(taken.guest).top, domain, seen.board().lead().host, true});
+        home.push_back({taken.guest, guests.at(taken.guest).top, domain, seen.board().lead().host,
+                        true});
     for (const auto& one : home) overflow_.went_home(one.guest, now);
     if (home.empty()) continue;
     auto& mine = cell.change();
@@ -549,10 +524,11 @@ void Guard::settle_taken(DomainId domain, OtherDomain& seen, OwnCell<Decision>& 
   }
   const auto noted = [&](const TakenGuest& taken) {
     if (is_ceded_anew(taken, *leading)) return true;
-    return taken.here &&
-           std::any_of(leading->ceded.begin(), leading->ceded.end(), [&](const CededGuest& ceded) {
-             return ceded.guest == taken.guest && ceded.there && ceded.bid == taken.bid;
-           });
+    return taken.here && std::any_of(leading->ceded.begin(), leading->ceded.end(),
+                                     [&](const CededGuest& ceded) {
+                                       return ceded.guest == taken.guest && ceded.there &&
+                                              ceded.bid == taken.bid;
+                                     });
   };
   const auto is_told = [&](const Takeover& one) {
     return concerns(one) && leading->version > one.version;
@@ -618,19 +594,13 @@ void Guard::confirm_dead(const OperatorAsk& command, bool armed, Turn& turn) {
   const auto domain = others_.domain_of(command.host).value_or(DomainId{});
   auto* seen = others_.find(domain);
   if (seen == nullptr)
-    return answer(kRefused,
-                  " is of a domain that this one does not wait for; run this on a host "
-                  "of that domain, or of its guardian");
+    return answer(kRefused, " is of a domain that this one does not wait for; run this on a host "
+                            "of that domain, or of its guardian");
   if (!armed)
     return answer(kRefused, " is not confirmed dead: this domain is disarmed; run `wardomctl arm`");
   if (const auto refusal = seen->confirm_dead(command, turn.now.at))
     return answer(kRefused, " is not confirmed dead: " + *refusal);
-  turn.note({Severity::notice,
-             "operator",
-             command.host,
-             {},
-             {},
-             Step::confirm_dead,
+  turn.note({Severity::notice, "operator", command.host, {}, {}, Step::confirm_dead,
              "incarnation " + to_text(command.incarnation) + " was seen off, says " + command.by});
   auto& ward = wards_[domain];
   if (!ward.obstacle && ward.seen_to && !ward.outdated.empty()) {
@@ -639,9 +609,8 @@ void Guard::confirm_dead(const OperatorAsk& command, bool armed, Turn& turn) {
     return answer(0, " counts as dead, and its domain's guests start from their outdated records");
   }
   if (!ward.obstacle || ward.obstacle->id != "takeover-waits/disarmed"_problem)
-    return answer(0,
-                  " counts as dead; `wardomctl status` shows what else its domain's guests "
-                  "wait for");
+    return answer(0, " counts as dead; `wardomctl status` shows what else its domain's guests "
+                     "wait for");
   ward.overrides_disarm = true;
   ward.seen_to = false;
   answer(0, " counts as dead, and the guests of its disarmed domain are taken over");

@@ -121,9 +121,9 @@ class Guard {
   RequestFilter requests_;
   WardChanges changes_;
   std::map<DomainId, Instant> granted_at_;
-  std::optional<Instant> asked_at_;        // when wards_must_ask() last held
-  HostId left_out_by_;                     // if it has not for long
-  std::set<GuestId> unplaced_;             // as of this turn
+  std::optional<Instant> asked_at_;    // when wards_must_ask() last held
+  HostId left_out_by_;                 // if it has not for long
+  std::set<GuestId> unplaced_;  // as of this turn
   std::map<GuestId, Instant> gone_since_;  // to another domain, as both say
   Instant next_{Instant::never()};
 };

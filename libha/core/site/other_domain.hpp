@@ -57,7 +57,7 @@ class OtherDomain {
   // Why some host of it may live, as a clause; empty: each has left, or is proved dead. As of the
   // newest read of the slots, which was issued then.
   const std::string& life() const { return life_; }
-  bool lives() const { return lives_; }    // some slot has grown lately
+  bool lives() const { return lives_; }  // some slot has grown lately
   bool silent() const { return silent_; }  // every slot that can be read stands still
   // Its slots were read a moment ago, and not all stood still.
   bool may_live(Instant now) const;

@@ -6,7 +6,6 @@
 #include <tuple>
 
 #include "libha/api/policy/syntax.hpp"
-#include "libha/core/base/host_names.hpp"
 #include "libha/core/member/down_guests.hpp"
 #include "libha/core/model/device_needs.hpp"
 #include "libha/core/model/guest_life.hpp"
@@ -15,9 +14,7 @@
 #include "libha/features/guests/guest_rules.hpp"
 #include "libha/features/guests/replication_view.hpp"
 #include "libha/features/health/health_views.hpp"
-#include "libha/features/migration/tls_views.hpp"
 #include "libha/features/pacemaker/pacemaker_desk.hpp"
-#include "libha/features/problems/catalogue/wording.hpp"
 #include "libha/features/proof_text.hpp"
 #include "libha/features/request_parts.hpp"
 #include "libha/features/status/foresight.hpp"
@@ -25,6 +22,11 @@
 #include "libha/features/status/operations.hpp"
 #include "libha/features/status/overview.hpp"
 #include "libha/features/status/problems.hpp"
+#include "libha/features/migration/tls_views.hpp"
+#include "libha/features/problems/catalogue/wording.hpp"
+#include "libha/core/base/host_names.hpp"
+#include "libha/core/model/local_disks.hpp"
+#include "libha/core/model/guest_life.hpp"
 
 namespace wardom::daemon {
 namespace {
@@ -60,18 +62,12 @@ constexpr const char* kGuestsUnknown =
 
 GuestState state_of(core::Running running) {
   switch (running) {
-    case core::Running::yes:
-      return GuestState::running;
-    case core::Running::no:
-      return GuestState::stopped;
-    case core::Running::paused:
-      return GuestState::paused;
-    case core::Running::io_error:
-      return GuestState::paused_ioerror;
-    case core::Running::crashed:
-      return GuestState::crashed;
-    case core::Running::unknown:
-      break;
+    case core::Running::yes: return GuestState::running;
+    case core::Running::no: return GuestState::stopped;
+    case core::Running::paused: return GuestState::paused;
+    case core::Running::io_error: return GuestState::paused_ioerror;
+    case core::Running::crashed: return GuestState::crashed;
+    case core::Running::unknown: break;
   }
   return GuestState::unknown;
 }
@@ -209,8 +205,8 @@ std::optional<api::Disarmed> disarmed_object(const core::Member& member) {
 GuestState guest_state(const Sight& sight, const core::GuestView& view) {
   if (other_domain_of(sight, view) != nullptr) return GuestState::unknown;
   const auto& entry = view.entry;
-  const bool held = entry.phase == GuestPhase::holding && !entry.parting && view.owner != kNoHost &&
-                    !holder_has_rebooted(sight, view);
+  const bool held = entry.phase == GuestPhase::holding && !entry.parting &&
+                    view.owner != kNoHost && !holder_has_rebooted(sight, view);
   auto word = state_known_here(sight, view);
   if (held && sight.overview != nullptr)
     if (const auto state = sight.overview->run_state(sight, view))
@@ -244,20 +240,14 @@ GuestState state_known_here(const Sight& sight, const core::GuestView& view) {
     return view.owner == kNoHost || holder_has_rebooted(sight, view) ? GuestState::lost : state;
   };
   switch (entry.phase) {
-    case GuestPhase::refused:
-      return GuestState::refused;
+    case GuestPhase::refused: return GuestState::refused;
     case GuestPhase::yielded:
       return entry.wanted == Wanted::stopped ? GuestState::stopped : GuestState::yielded;
-    case GuestPhase::assigned:
-      return unless_lost(GuestState::assigned);
-    case GuestPhase::claimed:
-      return unless_lost(GuestState::claimed);
-    case GuestPhase::starting:
-      return unless_lost(GuestState::starting);
-    case GuestPhase::claimed_incoming:
-      return unless_lost(GuestState::incoming);
-    case GuestPhase::holding:
-      break;
+    case GuestPhase::assigned: return unless_lost(GuestState::assigned);
+    case GuestPhase::claimed: return unless_lost(GuestState::claimed);
+    case GuestPhase::starting: return unless_lost(GuestState::starting);
+    case GuestPhase::claimed_incoming: return unless_lost(GuestState::incoming);
+    case GuestPhase::holding: break;
   }
   if (entry.parting) return unless_lost(GuestState::yielding);
   if (view.owner == sight.self.id) return unless_lost(state_of(view.running));
@@ -471,8 +461,8 @@ std::vector<api::NfsClientOf> nfs_clients(const Sight& sight) {
   for (std::size_t step = 0; step < hosts.size(); ++step) {
     const HostId host = hosts[(evidence.index_of(sight.self.id) + step) % hosts.size()];
     const auto& clients = member.nfs_clients(host);
-    if (step > 0 &&
-        (clients.empty() || !evidence.of(host).heard(sight.loop.now().at, evidence.timing())))
+    if (step > 0 && (clients.empty() ||
+                     !evidence.of(host).heard(sight.loop.now().at, evidence.timing())))
       continue;
     for (const auto& client : clients)
       list.push_back({Names(sight).host_text(host), client.server, client.port,
@@ -501,8 +491,8 @@ api::HostHere host_here(const Sight& sight) {
   for (const auto& trouble : sight.loop.keeper_troubles())
     if (!trouble.remedy.empty() && troubles.size() < kMostProblems)
       troubles.emplace_back(trouble.what.substr(0, kMostBytes));
-  const auto guard =
-      sight.pacemaker == nullptr ? std::nullopt : sight.pacemaker->guard(sight.self.id);
+  const auto guard = sight.pacemaker == nullptr ? std::nullopt
+                                                : sight.pacemaker->guard(sight.self.id);
   std::optional<core::HostState> state;
   for (const auto& view : member.hosts(now.at))
     if (view.host == sight.self.id) state = view.judged.state;

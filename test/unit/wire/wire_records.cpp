@@ -1,4 +1,5 @@
 #include <catch2/catch.hpp>
+
 #include <random>
 #include <tuple>
 
@@ -248,18 +249,13 @@ TEST_CASE("decision_names_guests_that_change_their_domain") {
   Decision decision;
   decision.level = spoken_levels().newest;
   decision.guardian = DomainId{3};
-  const TakenGuest taken{GuestId{samples::bits(9)}, Generation{7}, HostId{12}, Generation{8}, true,
-                         {LockVersion{6}, 1}};
+  const TakenGuest taken{GuestId{samples::bits(9)}, Generation{7}, HostId{12}, Generation{8},
+                         true, {LockVersion{6}, 1}};
   decision.looks_back = true;
   decision.takeovers = {{DomainId{2}, LockVersion{5}, false, {}},
                         {DomainId{2}, LockVersion{4}, true, {taken}}};
-  decision.ceded = {{GuestId{samples::bits(8)},
-                     Generation{1ULL << 40},
-                     DomainId{250},
-                     HostId{2000},
-                     false,
-                     {LockVersion{1ULL << 40}, 1U << 31},
-                     true}};
+  decision.ceded = {{GuestId{samples::bits(8)}, Generation{1ULL << 40}, DomainId{250},
+                      HostId{2000}, false, {LockVersion{1ULL << 40}, 1U << 31}, true}};
   decision.seeks = {GuestId{samples::bits(7)}, GuestId{samples::bits(6)}};
   decision.bids = {{{LockVersion{5}, 3}, DomainId{2}, GuestId{samples::bits(5)}}};
   const auto bytes = encode_decision(decision, kRoom).value();
@@ -295,8 +291,9 @@ TEST_CASE("operators_words_round_trip") {
   ask.from = HostId{2};
   ask.request = Ticket{1ULL << 63};
   ask.wish = GENERATE(core::Wish::confirm_dead, core::Wish::arm, core::Wish::disarm,
-                      core::Wish::trust_bmc, core::Wish::fence, core::Wish::fence_unless_split,
-                      core::Wish::maintain_by_restart, core::Wish::set_guest);
+                      core::Wish::trust_bmc, core::Wish::fence,
+                      core::Wish::fence_unless_split, core::Wish::maintain_by_restart,
+                      core::Wish::set_guest);
   ask.host = HostId{3};
   ask.incarnation.number = 5;
   ask.time = std::chrono::hours{2};
@@ -475,9 +472,9 @@ TEST_CASE("only_a_change_of_migration_settings_needs_level_2_on_the_ring") {
 }
 
 TEST_CASE("table_keeps_every_isolation_response") {
-  for (auto response :
-       {std::optional<IsolationResponse>{}, std::optional{IsolationResponse::leave},
-        std::optional{IsolationResponse::shutdown}, std::optional{IsolationResponse::kill}})
+  for (auto response : {std::optional<IsolationResponse>{}, std::optional{IsolationResponse::leave},
+                        std::optional{IsolationResponse::shutdown},
+                        std::optional{IsolationResponse::kill}})
     for (bool parting : {false, true}) {
       HostTable table;
       table.guests = {samples::guest(1)};
@@ -490,7 +487,8 @@ TEST_CASE("table_keeps_every_isolation_response") {
 }
 
 TEST_CASE("table_keeps_where_a_guest_goes_and_comes_from") {
-  for (auto phase : {GuestPhase::holding, GuestPhase::yielded, GuestPhase::claimed_incoming})
+  for (auto phase :
+       {GuestPhase::holding, GuestPhase::yielded, GuestPhase::claimed_incoming})
     for (bool done : {false, true}) {
       HostTable table;
       table.guests = {samples::guest(1), samples::guest(2)};
@@ -549,8 +547,8 @@ TEST_CASE("table_of_many_like_guests_packs_well") {
     auto guest = samples::guest(static_cast<std::uint8_t>(i + 1));
     guest.xml.clear();
     for (int line = 0; line < 60; ++line)
-      guest.xml +=
-          "<disk type='file'><source file='/vm/" + std::to_string(i * line) + "'/></disk>\n";
+      guest.xml += "<disk type='file'><source file='/vm/" + std::to_string(i * line) +
+                   "'/></disk>\n";
     table.guests.push_back(guest);
   }
   CHECK(encode_table(table, kRoom).has_value());
@@ -613,26 +611,15 @@ TEST_CASE("migrations_between_domains_need_level_4") {
   table.guests = {samples::guest(1)};
   table.guests[0].failed_by = Failure::io_error;
   table.guests[0].replicas = {{Generation{4}, 2}, {"r0"}, {HostId{7}}, {5}, true, {6}};
-  table.incoming = {{guest,
-                     HostId{7},
-                     Generation{9},
-                     number,
-                     {3, samples::bits(2)},
-                     IncomingCopy::State::ended,
-                     true,
-                     "why"}};
+  table.incoming = {{guest, HostId{7}, Generation{9}, number, {3, samples::bits(2)},
+                     IncomingCopy::State::ended, true, "why"}};
   CHECK(decode_table(encode_table(table, kRoom).value()).value() == table);
   CHECK_FALSE(encode_table(table, kRoom, Level{3}));
 
   const Key key(std::array<std::uint8_t, kKeyBytes>{7, 7});
-  const ArrivalRequest request{
-      HostId{7}, HostId{1}, {3, samples::bits(2)},     Instant{Duration{5}},
-      guest,     HostId{3}, ArrivalRequest::Kind::sent};
-  const ArrivalReply reply{HostId{1},
-                           HostId{7},
-                           request,
-                           HostId{3},
-                           true,
+  const ArrivalRequest request{HostId{7}, HostId{1}, {3, samples::bits(2)}, Instant{Duration{5}},
+                               guest, HostId{3}, ArrivalRequest::Kind::sent};
+  const ArrivalReply reply{HostId{1}, HostId{7}, request, HostId{3}, true,
                            std::string(kMaxArrivalTextBytes, 'x'),
                            std::vector(kMaxOtherArrivalTargets, HostId{4})};
   const auto sealed = encode_ring_message(key, reply);
