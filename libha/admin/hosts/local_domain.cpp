@@ -13,6 +13,7 @@
 #include "libha/base/proc/replace_file.hpp"
 #include "libha/base/text/table.hpp"
 #include "libha/config/rollout_lock.hpp"
+#include "libha/core/model/problem.hpp"
 
 namespace wardom::host_admin {
 namespace {
@@ -164,7 +165,8 @@ bool alone_lacks_volume(const api::Status& status, const std::string& host) {
   return seen != nullptr && host != status.self && seen->disk == api::DiskState::silent &&
          seen->slot_age_ms > kLongestStall.count() &&
          std::ranges::any_of(status.problems, [&](const api::Problem& problem) {
-           return problem.id == "host-lacks-volume" && problem.hosts == std::vector{host};
+           return problem.id == ("host-lacks-volume"_problem).name &&
+                  problem.hosts == std::vector{host};
          });
 }
 

@@ -76,12 +76,12 @@ void add_room_problems(const StatusContext& sight, Problems& list) {
   constexpr std::size_t kMostNamed = 5;
   const auto& member = sight.loop.member();
   for (const auto& [host, guests] : sight.unplaced) {
+    if (member.is_silent(host, sight.loop.now().at)) continue;  // `guest-down` says that
     auto resting = member.evidence().members();
     std::erase_if(resting, [&, failed = host](HostId other) {
       const auto maintenance = member.maintenance(other);
       return other == failed || !maintenance || !maintenance->on;
     });
-    if (member.is_silent(host, sight.loop.now().at)) continue;  // `guest-down` says that
     list.push_back({"no-room-after-failure"_problem,
                     core::about(host),
                     {{"names", some_names(guests, kMostNamed)}, {"resting", resting}}});
