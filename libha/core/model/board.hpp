@@ -65,7 +65,7 @@ struct GuestFacts {
   // newest claim.
   const Claim* record() const;
   // The word of who sends what is on its way to a host (claimed_incoming), maybe under a later
-  // claim that it made since; nullptr: it is gone.
+  // claim or tombstone that it made since; nullptr: it is gone.
   const Claim* comes_from(const Claim& incoming) const;
 };
 

@@ -348,6 +348,21 @@ TEST_CASE("whoever_was_sending_a_guest_tells_what_it_is", "[board]") {
   CHECK(facts.newest()->entry == &incoming);
 }
 
+TEST_CASE("a_late_claim_of_a_migration_does_not_outrank_its_sources_tombstone", "[board]") {
+  GuestEntry incoming, tombstone;
+  incoming.generation = Generation{7};
+  incoming.phase = GuestPhase::claimed_incoming;
+  incoming.hand_over = HandOver{HostId{1}, Generation{6}};
+  tombstone.generation = Generation{7};
+  tombstone.phase = GuestPhase::yielded;
+  GuestFacts facts;
+  facts.claims = {{HostId{1}, &tombstone}, {HostId{2}, &incoming}};
+  CHECK(facts.newest()->entry == &tombstone);
+  CHECK(facts.record()->entry == &tombstone);
+  tombstone.generation = Generation{5};  // from before the guest was protected again
+  CHECK(facts.newest()->entry == &incoming);
+}
+
 namespace {
 
 // What the owner of the lock has decided, as read.
