@@ -47,17 +47,6 @@ HostId replica_peer(const GuestEntry& guest, HostId self) {
   return hosts.size() == 1 ? hosts.front() : kNoHost;
 }
 
-// Until the volume has the end of a resource's use, its record may still call the peer current.
-bool may_be_on_record(const std::string& resource, const OwnTable& table, const Board& board) {
-  const auto has_ended = [&](const GuestEntry& own) {
-    return is_tombstone(own) && has_resource(own, resource);
-  };
-  const auto was_read = [&](const GuestEntry& own) { return has_resource(own, resource); };
-  return table.acknowledged() < table.revision() &&
-         (std::ranges::any_of(table.entries(), has_ended) ||
-          std::ranges::any_of(board.table(table.self()).record.guests, was_read));
-}
-
 }  // namespace
 
 std::string why_resource_is_shared(const Board& board, const GuestEntry& guest) {
@@ -76,6 +65,7 @@ std::string why_resource_is_shared(const Board& board, const GuestEntry& guest) 
 
 void Replicator::on_table_reset() {
   admitted_.clear();
+  unused_from_.clear();
   lease_ended_ = false;
   for (auto& fence : fences_) fence.revision.reset();
 }
@@ -89,6 +79,7 @@ void Replicator::on_lease_ended() {
 
 void Replicator::tick(Turn& turn) {
   release_ended(turn.now.at);
+  note_unused();
   for (const auto& own : table_.entries())
     if (board_.level() >= kFourthLevel && table_.holds(own) &&
         (is_replicated(own) || !own.replicas.resources.empty()))
@@ -115,6 +106,26 @@ void Replicator::release_ended(Instant now) {
             (!state->second.two_primaries &&
              (!state->second.primary || released.role == ResourceRole::unchanged)));
   });
+}
+
+void Replicator::note_unused() {
+  const auto revision = table_.revision();
+  for (auto& [resource, from] : unused_from_) from = from.value_or(revision);
+  // A use may have ended between the loading of the table and this tick.
+  for (const auto& read : board_.table(table_.self()).record.guests)
+    for (const auto& resource : resources_of(read)) unused_from_.try_emplace(resource, revision);
+  for (const auto& own : table_.entries())
+    for (const auto& resource : resources_of(own)) {
+      auto& from = unused_from_.try_emplace(resource, revision).first->second;
+      if (!is_tombstone(own)) from.reset();
+    }
+}
+
+// Until the volume has the end of a resource's use, its record may still call the peer current.
+bool Replicator::may_be_on_record(const std::string& resource) const {
+  const auto found = unused_from_.find(resource);
+  return found != unused_from_.end() &&
+         table_.acknowledged() < found->second.value_or(table_.revision());
 }
 
 Replicator::Admitted& Replicator::admit(const GuestEntry& own, Instant now) {
@@ -148,11 +159,12 @@ void Replicator::follow(GuestId guest, Admitted& admitted, Turn& turn) {
   if (states.empty()) {
     // Without a record it would stay down for good, if this host died before the next look.
     const auto earlier = states_of(own, admitted.since - kLookIsRecentFor);
-    if (table_.holds(own) && own.replicas.resources.empty() && !earlier.empty() &&
-        std::ranges::all_of(earlier, is_primary_with_data))
-      record_replicas(*table_.change(guest),
-                      {{}, resources_of(own), {table_.self()}, turn.now.wall});
-    return;
+    if (!table_.holds(own) || !own.replicas.resources.empty() || earlier.empty() ||
+        !std::ranges::all_of(earlier, is_primary_with_data))
+      return;
+    if (!std::ranges::all_of(earlier, is_in_sync)) note_copies(own, {table_.self()}, turn);
+    return record_replicas(*table_.change(guest),
+                           {{}, resources_of(own), {table_.self()}, turn.now.wall});
   }
   const auto recorded = hosts_with_data(own);
   admitted.trusts_sync = admitted.trusts_sync || recorded.empty() ||
@@ -177,17 +189,21 @@ void Replicator::record(GuestId guest, std::vector<HostId> current,
   });
   const bool changes = current != hosts_with_data(own);
   if (!changes && (current.empty() || resources == own.replicas.resources)) return;
-  const bool whole = current.size() == kReplicaHosts;
-  if (changes)
-    turn.note({whole ? Severity::notice : Severity::warning, "drbd", table_.self(), guest,
-               RecoveryId{}, Step::none,
-               own.name + (whole             ? ": both copies of its disks are current"
-                           : current.empty() ? ": no host has current copies of all its disks"
-                                             : ": the only current copy of its disks is on " +
-                                                   hosts_text(current))});
+  if (changes) note_copies(own, current, turn);
   const auto since = changes ? turn.now.wall : own.replicas.since;
   record_replicas(*table_.change(guest), {{}, std::move(resources), std::move(current), since});
   admitted_.at(guest).recorded_by = table_.revision();
+}
+
+void Replicator::note_copies(const GuestEntry& own, const std::vector<HostId>& current,
+                             Turn& turn) const {
+  const bool whole = current.size() == kReplicaHosts;
+  turn.note({whole ? Severity::notice : Severity::warning, "drbd", table_.self(), own.guest,
+             RecoveryId{}, Step::none,
+             own.name + (whole             ? ": both copies of its disks are current"
+                         : current.empty() ? ": no host has current copies of all its disks"
+                                           : ": the only current copy of its disks is on " +
+                                                 hosts_text(current))});
 }
 
 void Replicator::record_resync(GuestId guest, const std::vector<ResourceState>& states,
@@ -258,7 +274,7 @@ bool Replicator::advance(Fence& fence, Turn& turn) {
     if (const auto released = released_.find(request.resource);
         released != released_.end() && released->second.role == ResourceRole::secondary)
       return answer(kRefused, "its guest has left this host");
-    if (may_be_on_record(request.resource, table_, board_)) return false;
+    if (may_be_on_record(request.resource)) return false;
     if (!request.promotes) return answer(kDone, "no protected guest uses it");
     return answer(kRefused,
                   "no protected guest uses it, so Wardom does not know whether this copy is "
@@ -402,7 +418,8 @@ std::vector<const GuestEntry*> Replicator::local_guests() const {
     if (table_.owns(own) && has_replica_on(own, table_.self())) guests.push_back(&own);
   for (const GuestId guest : recorded_here()) {
     const auto* record = board_.guests().at(guest).record();
-    // The own table may be newer than what was read of it.
+    // The own table may be newer than what was read of it. So a tie with an own tombstone goes to
+    // another host's entry, as in GuestFacts::record(), but not to this host's.
     const auto* own = table_.find(guest);
     const auto outranks_own = [&] {
       return record->host == table_.self() ? had_by(*record->entry) > had_by(*own)

@@ -84,10 +84,13 @@ class Replicator {
   Admitted& admit(const GuestEntry& own, Instant now);
   [[nodiscard]] const Admitted* find_admitted(const GuestEntry& own) const;
   void release_ended(Instant now);
+  void note_unused();
+  [[nodiscard]] bool may_be_on_record(const std::string& resource) const;
   void follow(GuestId guest, Admitted& admitted, Turn& turn);
   // `known`: resources that the record is about from now on, besides those it has.
   void record(GuestId guest, std::vector<HostId> current, const std::vector<std::string>& known,
               Turn& turn);
+  void note_copies(const GuestEntry& own, const std::vector<HostId>& current, Turn& turn) const;
   void record_resync(GuestId guest, const std::vector<ResourceState>& states, WallTime now);
   bool advance(Fence& fence, Turn& turn);
   [[nodiscard]] std::string why_not_fenced(const GuestEntry& user, const FencePeer& request) const;
@@ -112,6 +115,8 @@ class Replicator {
   ResourcesSeen seen_;
   std::map<GuestId, Admitted> admitted_;
   std::map<std::string, Released> released_;
+  // By resource: a revision of the own table from which on no entry uses it. None: one does.
+  std::map<std::string, std::optional<std::uint64_t>> unused_from_;
   std::vector<Fence> fences_;
   std::map<std::string, Instant> handler_at_;  // by resource: its latest request
   bool lease_ended_{false};

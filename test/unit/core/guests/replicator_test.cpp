@@ -1,5 +1,6 @@
 #include "libha/core/guests/replicator.hpp"
 
+#include <algorithm>
 #include <vector>
 
 #include "core/guests/guests_rig.hpp"
@@ -51,6 +52,11 @@ struct DrbdRig : GuestsRig {
   void call_handler(bool promotes = false) {
     replicator.on_fence({kRequest, "r0", promotes}, turn);
     replicator.tick(turn);
+  }
+  void unprotect() {
+    auto& tombstone = *table.change(kWeb);
+    mark_yielded(tombstone, "unprotected", {});
+    tombstone.xml.clear();
   }
   void write_and_tick() {
     write();
@@ -115,15 +121,42 @@ TEST_CASE_METHOD(DrbdRig, "unprotected_resource_goes_on_but_is_not_promoted", "[
 
 TEST_CASE_METHOD(DrbdRig, "handler_waits_until_the_end_of_protection_is_stored", "[replicator]") {
   hold({kSelf, kPeer});
-  auto& tombstone = *table.change(kWeb);
-  mark_yielded(tombstone, "unprotected", {});
-  tombstone.xml.clear();
-  tombstone.needs.emplace_back("drbd:r1");  // which the board has not read yet
+  unprotect();
+  table.change(kWeb)->needs.emplace_back("drbd:r1");  // which the board has not read yet
   replicator.on_fence({kRequest, GENERATE("r0", "r1"), false}, turn);
   replicator.tick(turn);
   CHECK(orders.replies.empty());
   write_and_tick();
   CHECK(take_reply().ok);
+}
+
+TEST_CASE_METHOD(DrbdRig, "handler_waits_for_no_change_after_the_tombstone", "[replicator]") {
+  hold({kSelf, kPeer});
+  unprotect();
+  write_and_tick();
+  table.change();
+  call_handler();
+  CHECK(take_reply().ok);
+}
+
+TEST_CASE_METHOD(DrbdRig, "handler_waits_until_a_removed_disk_is_stored", "[replicator]") {
+  hold({kSelf, kPeer});
+  table.change(kWeb)->needs.emplace_back("drbd:r1");  // which the board never reads
+  replicator.tick(turn);
+  table.change(kWeb)->needs.pop_back();
+  replicator.on_fence({kRequest, "r1", false}, turn);
+  replicator.tick(turn);
+  CHECK(orders.replies.empty());
+  write_and_tick();
+  CHECK(take_reply().ok);
+}
+
+TEST_CASE_METHOD(DrbdRig, "own_tombstone_wins_a_tie_only_with_an_own_entry", "[replicator]") {
+  const HostId holder = GENERATE(kSelf, kPeer);
+  if (holder == kPeer) stored[kPeer].guests = {on_drbd(GuestPhase::holding, {kSelf, kPeer})};
+  load({on_drbd(holder == kSelf ? GuestPhase::holding : GuestPhase::assigned, {})});
+  unprotect();
+  CHECK(replicator.orders(now()).contains("r0") == (holder == kPeer));
 }
 
 TEST_CASE_METHOD(DrbdRig, "former_host_is_demoted_although_the_guest_is_unprotected",
@@ -159,6 +192,14 @@ TEST_CASE_METHOD(DrbdRig, "earlier_look_names_only_a_primary_in_the_first_record
   replicator.on_seen({now() - std::chrono::seconds{1}, {{"r0", in_sync(primary)}}});
   hold({});
   CHECK(current() == (primary ? Hosts{kSelf} : Hosts{}));
+}
+
+TEST_CASE_METHOD(DrbdRig, "first_record_warns_only_of_a_peer_that_is_behind", "[replicator]") {
+  const bool behind = GENERATE(false, true);
+  replicator.on_seen(
+      {now() - std::chrono::seconds{1}, {{"r0", behind ? alone(true) : in_sync(true)}}});
+  hold({});
+  CHECK(std::ranges::count(orders.notes, Severity::warning, &Note::severity) == (behind ? 1 : 0));
 }
 
 TEST_CASE_METHOD(DrbdRig, "first_record_needs_a_connection_or_a_primary", "[replicator]") {
