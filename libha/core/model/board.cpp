@@ -58,8 +58,9 @@ const Claim* GuestFacts::comes_from(const Claim& incoming) const {
   const auto& way = incoming.entry->hand_over;
   for (const auto& claim : claims)
     if (way && claim.host == way->other &&
-        (claim.entry->generation == way->generation || claim.entry->held_before == way->generation ||
-         (is_tombstone(*claim.entry) && claim.entry->generation > way->generation)))
+        (claim.entry->generation == way->generation ||
+         claim.entry->held_before == way->generation ||
+         (is_tombstone(*claim.entry) && recorded_by(*claim.entry) > way->generation)))
       return &claim;
   return nullptr;
 }
