@@ -166,13 +166,13 @@ class DiskCopy(DiskCopyCase):
         self.assertEqual(self.cluster.must("n2", *access), before)
         self.assertEqual(self.contents("n1"), self.content)
         self.await_note("n3", "guest-has-local-disks")
-        self.assertIn(f"on n1: rm '{self.paths[0]}'", self.stale_images_remedy("n1"))
+        self.assertIn(f"`rm {' '.join(self.paths)}` on n1", self.stale_images_remedy("n1"))
 
         self.assert_refused(self.migrate("n1", "--copy-storage"), "remove it on that host")
         self.cluster.must("n1", "sh", "-c", f"echo other >{IMAGES}/new && "
                           f"mv {IMAGES}/new {self.paths[0]}")
         eventually("only the guest's own file is named",
-                   lambda: self.stale_images_remedy("n1").endswith(f"on n1: rm '{self.paths[1]}'"))
+                   lambda: self.stale_images_remedy("n1").endswith(f"`rm {self.paths[1]}` on n1"))
         self.cluster.must("n1", "rm", *self.paths)
         self.copy_to("n1")
         self.assertEqual(self.cluster.truth()["g1"]["boot"], self.before["g1"]["boot"])

@@ -20,23 +20,8 @@ Cause cause_of(const Board& board, const Claim& claim) {
   return entry.phase == GuestPhase::yielded ? Cause::yielded : Cause::retry;
 }
 
-// "; host 2: libvirt's error" for the first few hosts that have refused the guest as last recorded.
-std::string refusals_text(const GuestFacts& facts) {
-  constexpr int kMostQuoted = 3;
-  std::string text;
-  int named = 0;
-  const auto* newest = facts.newest();
-  for (const auto& claim : facts.claims) {
-    const auto& entry = *claim.entry;
-    if (newest != nullptr && entry.phase == GuestPhase::refused && !entry.reason.empty() &&
-        entry.generation >= recorded_by(*newest->entry) && named++ < kMostQuoted)
-      text += "; " + host_text(claim.host) + ": " + entry.reason;
-  }
-  return text;
-}
-
-// The hosts that have refused the guest as last recorded, the latest refusal first.
-std::vector<HostId> refusing_hosts(const GuestFacts& facts, bool recovers) {
+// Of the guest as last recorded, the latest first.
+std::vector<const Claim*> refusals_of(const GuestFacts& facts, bool recovers) {
   std::vector<const Claim*> refusals;
   for (const auto& claim : facts.claims) {
     const auto& entry = *claim.entry;
@@ -48,10 +33,18 @@ std::vector<HostId> refusing_hosts(const GuestFacts& facts, bool recovers) {
   }
   std::ranges::stable_sort(refusals, std::greater{},
                            [](const Claim* claim) { return claim->entry->generation; });
-  std::vector<HostId> hosts;
-  hosts.reserve(refusals.size());
-  for (const auto* claim : refusals) hosts.push_back(claim->host);
-  return hosts;
+  return refusals;
+}
+
+// "; host 2: libvirt's error" for the first few.
+std::string refusals_text(const std::vector<const Claim*>& refusals) {
+  constexpr int kMostQuoted = 3;
+  std::string text;
+  int named = 0;
+  for (const auto* claim : refusals)
+    if (!claim->entry->reason.empty() && named++ < kMostQuoted)
+      text += "; " + host_text(claim->host) + ": " + claim->entry->reason;
+  return text;
 }
 
 // A host that may run the guests by another copy of the state volume, also those that this copy
@@ -250,8 +243,8 @@ std::optional<Seeker> Scheduler::placement_request(GuestId guest, const GuestFac
   for (std::size_t i = 0; i < evidence_.members().size(); ++i)
     if (attempt != attempts_.end() && attempt->second.silent.test(i))
       request.tried.push_back(evidence_.members()[i]);
-  const auto refused = refusing_hosts(facts, !recovery_of(newest).is_zero());
-  request.tried.insert(request.tried.end(), refused.begin(), refused.end());
+  for (const auto* refusal : refusals_of(facts, !recovery_of(newest).is_zero()))
+    request.tried.push_back(refusal->host);
   if (entry.anew == Anew::elsewhere && failed_in_this_boot(newest)) request.failed_on = newest.host;
   if (request.tried.empty() || returns_to_its_host(newest, request, turn.now.at)) return request;
   const auto& policy = capacity_.settings().policy;
@@ -531,7 +524,9 @@ std::vector<Problem> Scheduler::problems(bool acting) const {
     if (attempt.why.empty() || facts == board_.guests().end()) continue;
     // A disarmed domain has no rounds, which forget a guest that has found a host.
     if (!acting && !liveness_.needs_host(facts->second)) continue;
-    const auto refusals = refusals_text(facts->second);
+    const auto* newest = facts->second.newest();
+    const bool recovers = newest != nullptr && !recovery_of(*newest).is_zero();
+    const auto refusals = refusals_text(refusals_of(facts->second, recovers));
     list.push_back(
         {refusals.empty() ? "guest-fits-nowhere"_problem : "guest-fits-nowhere/refused"_problem,
          about_guest(guest_text(guest)),
