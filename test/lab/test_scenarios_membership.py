@@ -204,7 +204,9 @@ class RemovedHostReturns(MembershipCase):
         self.await_recovery("n3")
         self.ctl("n1", "host", "remove", "n3", "--yes")
         cluster.lab("power", "n3", "on")
-        eventually("its old wardomd runs", lambda: cluster.run(
+        eventually("its old services have written its slot",
+                   lambda: cluster.host_view("n3", "n3").get("disk") == "ok")
+        eventually("it takes logins", lambda: cluster.run(
             "n1", "ssh", "n3", "systemctl is-active wardomd").returncode == 0)
         words = ("host", "add", "n3", "--mgmt", "10.77.0.3", "--storage", "10.78.0.3", "--yes")
         cluster.must("n3", "sh", "-c", self.ctl("n1", *words, code=3).split("`")[1])

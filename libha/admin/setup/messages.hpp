@@ -97,7 +97,7 @@ struct UsedSlot {
   std::string name{};       // empty: not known
   std::uint16_t domain{0};  // 0: not known
   bool has_left{false};
-  bool is_dead{false};        // a verdict says so
+  bool is_dead{false};        // a verdict says so, or its domain has removed it
   bool is_unreadable{false};  // its slot, or its table of guests
   bool is_own{false};         // the machine that has read the slot has also written it
   std::string guest{};  // one that it holds and no host has claimed since, if tables were read

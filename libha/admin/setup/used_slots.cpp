@@ -22,6 +22,23 @@ bool has_verdict(const disk::Survey& records, HostId host, const Incarnation& in
   });
 }
 
+bool is_member(const Ballot& ballot, HostId host) {
+  return std::ranges::any_of(ballot.value.directory, [&](const Proposer& one) {
+    return one.host == host && !one.guardian;
+  });
+}
+
+// Its domain has retired it and not admitted it again, so no later boot of it gets a guest, or a
+// verdict.
+bool is_removed(const disk::Survey& records, HostId host, DomainId domain) {
+  const Ballot* newest = nullptr;
+  for (const auto& [view, ballot] : records.ballots)
+    if (ballot && view.domain == domain && is_member(*ballot, view.writer) &&
+        (newest == nullptr || newest->decided < ballot->decided))
+      newest = &*ballot;
+  return newest != nullptr && !is_member(*newest, host) && has_retirement(records, host);
+}
+
 // For each host the name of one guest that it holds, and that no host has claimed since.
 std::map<HostId, std::string> held_guests(const disk::Survey& records) {
   std::map<HostId, std::string> held;
@@ -44,6 +61,13 @@ std::string how_id_is_lost(const Config& config, const HostConfig& self, const U
 }
 
 }  // namespace
+
+bool has_retirement(const disk::Survey& records, HostId host) {
+  return std::ranges::any_of(records.decisions, [&](const auto& decision) {
+    return decision.record &&
+           std::ranges::count(decision.record->retirements, host, &Retirement::host) != 0;
+  });
+}
 
 std::map<GuestId, NewestRecord> newest_records(const disk::Survey& records) {
   std::map<GuestId, NewestRecord> newest;
@@ -72,7 +96,8 @@ std::vector<UsedSlot> used_slots_in(const disk::Survey& records, const Bits128& 
     if (!record) continue;
     slot.name = record->host_name;
     slot.has_left = record->state == SlotState::left;
-    slot.is_dead = has_verdict(records, HostId{slot.id}, view.incarnation);
+    slot.is_dead = has_verdict(records, HostId{slot.id}, view.incarnation) ||
+                   is_removed(records, HostId{slot.id}, view.domain);
     slot.is_own = record->machine_id == machine;
   }
   return slots;

@@ -19,6 +19,9 @@ struct NewestRecord {
 // A migration that has not arrived, or has failed, leaves the guest with its source.
 std::map<GuestId, NewestRecord> newest_records(const disk::Survey& records);
 
+// At any time; it may have been admitted again since.
+bool has_retirement(const disk::Survey& records, HostId host);
+
 // machine: the id of the one that has read the records; zero: not known.
 std::vector<UsedSlot> used_slots_in(const disk::Survey& records, const Bits128& machine);
 

@@ -64,6 +64,22 @@ TEST_CASE("a_host_is_removed_only_once_it_has_left_or_is_dead") {
   CHECK(refusals_for(site("", 2), records).empty());
 }
 
+TEST_CASE("a_removed_host_that_has_booted_again_needs_its_id_only_once_admitted") {
+  auto records = slots_in(SlotState::up);
+  auto& decided = records.ballots.emplace_back();
+  decided.view.writer = HostId{1};
+  decided.view.domain = DomainId{1};
+  auto& directory = decided.record.emplace().value.directory;
+  directory = {{HostId{1}}, {HostId{2}}};
+  const auto two = site("", 2);
+  CHECK_THAT(refusals_for(two, records), Contains("neither"));  // it may be joining
+  records.decisions.emplace_back().record.emplace().retirements.emplace_back().host = HostId{3};
+  CHECK(refusals_for(two, records).empty());
+  CHECK(refusals_on("n1", two, two, records).empty());
+  directory.push_back({HostId{3}});
+  CHECK_THAT(refusals_for(two, records), Contains("neither"));
+}
+
 TEST_CASE("a_stopped_owner_of_guests_keeps_its_id") {
   auto records = slots_in(SlotState::left);
   add_holder(records, HostId{3}, Generation{1});

@@ -110,8 +110,13 @@ Result<void> check_zeros(const std::string& path, wire::Offset size) {
 std::vector<UsedSlot> read_used_slots(const disk::VolumeFile& volume,
                                       const std::function<bool(const UsedSlot&)>& needs_guests) {
   const auto machine = parse_bits(line_in("/etc/machine-id")).value_or(Bits128{});
-  auto slots = used_slots_in(disk::survey_hosts(volume), machine);
-  if (std::ranges::none_of(slots, needs_guests)) return slots;
+  const auto hosts = disk::survey_hosts(volume);
+  auto slots = used_slots_in(hosts, machine);
+  const auto needs_ballots = [&](const UsedSlot& slot) {
+    return slot.may_be_running() && has_retirement(hosts, HostId{slot.id});
+  };
+  if (std::ranges::none_of(slots, needs_guests) && std::ranges::none_of(slots, needs_ballots))
+    return slots;
   return used_slots_in(disk::survey(volume), machine);
 }
 
