@@ -123,7 +123,8 @@ class Removal {
   }
 
   // Up to Pacemaker 2.1.6, crm_node may disconnect before the controller has read its request. The
-  // controller then creates the node again at the next change of the ring.
+  // controller then creates the node again at the next change of the ring. On a busy host the
+  // controller is in time only if it preempts crm_node.
   Outcome<void> remove_pacemaker_node() {
     constexpr Duration kForgottenWithin = std::chrono::minutes{1};
     // An interrupted run may have taken the node's name out of corosync.conf. The CIB may have the
@@ -131,7 +132,8 @@ class Removal {
     BOOST_OUTCOME_TRY(auto listed, listed_node_name());
     return await(kForgottenWithin, [&]() -> Outcome<std::string> {
       const auto name = listed && !listed->empty() ? *listed : node_name_;
-      BOOST_OUTCOME_TRY(domain_.run(domain_.self(), {"crm_node", "--force", "--remove", name}));
+      BOOST_OUTCOME_TRY(domain_.run(domain_.self(),
+                                    {"nice", "-n", "19", "crm_node", "--force", "--remove", name}));
       BOOST_OUTCOME_TRY(listed, listed_node_name());
       return listed ? "Pacemaker still has the node " + name + "; see `crm_node --list`" : "";
     });
