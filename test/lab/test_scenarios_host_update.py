@@ -235,7 +235,10 @@ class KilledAtEachStep(UpdateCase):
                      "stopping g2", "rebooting", "waiting for `wardomctl doctor`",
                      "starting a trial guest", "starting g2", "migrating its guests back"):
             update = self.start("n1", *words)
-            self.assertTrue(any(step in line for line in update.stdout), step)
+            said = ""
+            while step not in said and (line := update.stdout.readline()):
+                said += line
+            self.assertIn(step, said)
             self.cluster.run("n1", "pkill", "-KILL", "-f", "wardomctl (host|guest) ")
             update.communicate()
         self.cluster.must("n2", "touch", "/run/go-on")
