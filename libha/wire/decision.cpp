@@ -402,6 +402,24 @@ std::string too_many(const char* what, std::size_t count, std::size_t limit) {
          std::to_string(limit);
 }
 
+// Level 4.
+void write_announced(Writer& out, const std::vector<Assignment>& assignments) {
+  std::vector<DefinitionStamp> stamps;
+  for (const auto& a : assignments)
+    if (a.announced) stamps.push_back(*a.announced);
+  write_stamps(out, stamps);
+}
+
+// In the order of their assignments.
+void read_announced(Reader& in, std::vector<Assignment>& assignments) {
+  auto next = assignments.begin();
+  for (const auto& stamp : read_stamps(in, kMaxAssignments)) {
+    next = std::ranges::find(next, assignments.end(), stamp.guest, &Assignment::guest);
+    if (next == assignments.end()) return in.fail();
+    (next++)->announced = stamp;
+  }
+}
+
 }  // namespace
 
 Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
@@ -481,6 +499,7 @@ Result<Bytes> encode_decision(const Decision& decision, std::size_t capacity) {
   if (decision.level >= kFourthLevel) write(out, decision.observed_bmcs);
   if (decision.level >= kFourthLevel) write_live_bids(out, decision.bids);
   if (decision.level >= kFourthLevel) write_stamps(out, decision.ward_changes);
+  if (decision.level >= kFourthLevel) write_announced(out, decision.assignments);
   if (decision.level >= kSecondLevel) {
     Writer ruling;
     write_health_ruling(ruling, decision.health);
@@ -533,6 +552,7 @@ Result<Decision> decode_decision(View payload, Level level) {
   if (level >= kFourthLevel) decision.observed_bmcs = read_observed_bmcs(in);
   if (level >= kFourthLevel) read_live_bids(in, decision.bids);
   if (level >= kFourthLevel) decision.ward_changes = read_stamps(in, kMaxRecordedStamps);
+  if (level >= kFourthLevel) read_announced(in, decision.assignments);
   if (level >= kSecondLevel) decision.balance = read_recorded_moves(in);
   if (level >= kSecondLevel) decision.health = read_health_ruling(in);
   if (!in.complete()) return failure("decision: malformed");

@@ -183,9 +183,12 @@ void Operations::take_paused_arrivals(Host& host) {
   }
 }
 
-// As api/definition_exchange.cpp does.
+// As definition_exchange.cpp does: its own, and those that it keeps.
 void Operations::announce(Host& host) {
-  for (const auto& told : host.loop->member().unrecorded_definitions())
+  auto definitions = host.loop->member().unrecorded_definitions();
+  for (const auto& [key, kept] : announced_)
+    if (key.first == host.id) definitions.push_back(kept.told);
+  for (const auto& told : definitions)
     for (auto& peer : d_.hosts) {
       const bool hears = host.ring_formed && host.ring == host.ring_pending &&
                          host.ring.test(peer->index) && takes_commands(*peer);

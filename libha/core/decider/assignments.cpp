@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/model/guest_life.hpp"
+#include "libha/core/model/unrecorded.hpp"
 
 namespace wardom::core {
 
@@ -27,6 +29,9 @@ Assignment Assignments::draft(GuestId guest, const GuestFacts* facts, Cause caus
   for (const auto& claim : facts->claims)
     if (is_active(claim.entry->phase) && liveness_.ended(claim))
       assignment.ended.push_back({claim.host, claim.entry->holder, claim.entry->generation});
+  if (cause != Cause::migrate && cell_.wanted().level >= kFourthLevel &&
+      board_.unrecorded_definition(guest) != nullptr)
+    assignment.announced = stamp_of(*board_.announced(guest));
   return assignment;
 }
 
@@ -133,7 +138,10 @@ Assignments::Retired Assignments::retire(Turn& turn) {
         retired.unclaimed.emplace_back(assignment.guest, assignment.target);
       turn.note({Severity::warning, "decider", assignment.target, assignment.guest,
                  assignment.recovery, Step::withdrawn,
-                 host_text(assignment.target) + " did not claim it: withdrawn"});
+                 host_text(assignment.target) + " did not claim it: withdrawn" +
+                     (assignment.announced
+                          ? "; it needs the newest definition, which comes over Corosync's ring"
+                          : "")});
     }
     if (handed_back)
       turn.note({Severity::warning, "decider", assignment.target, assignment.guest,

@@ -1,6 +1,7 @@
 #include "libha/core/guests/claim_checker.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/guests/board_queries.hpp"
@@ -15,6 +16,14 @@ bool same_assignment(const Assignment& a, const Assignment& b) {
 }
 
 }  // namespace
+
+bool ClaimChecker::lacks_announcement(const Assignment& assignment) const {
+  const auto& named = assignment.announced;
+  if (!named) return false;
+  const auto* told = board_.announced(assignment.guest);
+  return told == nullptr || std::tie(told->generation, told->defined_at) <
+                                std::tie(named->generation, named->defined_at);
+}
 
 std::string ClaimChecker::objection(const Assignment& assignment) const {
   const auto* facts = find_guest_facts(board_, assignment.guest);

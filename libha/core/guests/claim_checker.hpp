@@ -31,6 +31,9 @@ class ClaimChecker {
   ClaimChecker(const Evidence& evidence, const Board& board, const OwnTable& table)
       : evidence_(evidence), board_(board), table_(table) {}
 
+  // The decider knew a newer definition than this host does. Announcements go over the ring, which
+  // may still be forming anew when the assignment is read.
+  [[nodiscard]] bool lacks_announcement(const Assignment& assignment) const;
   // Why the claim must not become a start; empty: nothing speaks against it.
   std::string objection(const Assignment& assignment) const;
   // The same for the definition that is about to start, where only a storage fence allows that.

@@ -20,6 +20,7 @@ void ClaimRequests::add_start(const StartGuest& start, Instant now) {
   auto& request = requests_[start.entry.guest];
   request = {start.request, start.entry, now + start.patience, now, true};
   request.entry.manager = Manager::pacemaker;
+  request.followed_xml = start.followed_xml;
 }
 
 void ClaimRequests::add_operator_start(Ticket ticket, const GuestEntry& record, Instant deadline,

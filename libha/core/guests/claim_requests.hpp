@@ -21,6 +21,7 @@ struct ClaimRequest {
   Instant ask_again;
   bool start{false};             // the guest is to run here, under `entry.manager`
   bool accepts_old_copy{false};  // as in GuestCommand
+  std::string followed_xml{};    // as in StartGuest
 };
 
 class ClaimRequests {

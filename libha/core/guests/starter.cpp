@@ -97,6 +97,7 @@ void Starter::take_assignments(Turn& turn) {
     if (own != nullptr && own->generation >= assignment.generation) continue;
     if (own == nullptr && table_.entries().size() >= kMaxGuestsPerHost) continue;  // no room
     if (assignment.cause == Cause::start && lost_changes_.contains(assignment.guest)) continue;
+    if (checker_.lacks_announcement(assignment)) continue;
     begin_claim(assignment, turn);
   }
 }
@@ -371,6 +372,8 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
   const bool brings_xml = request != nullptr && !request->entry.xml.empty();
   if (cause != Cause::start || !brings_xml)
     writer_.refresh_definition(pending.assignment, facts, turn);
+  else if (unrecorded != nullptr && unrecorded->xml != request->followed_xml)
+    return refuse(guest, pending, "a newer definition has arrived meanwhile; start it again", turn);
   if (const auto no = checker_.fence_objection(pending.assignment); !no.empty())
     return refuse(guest, pending, no, turn);
   // The newer definition may have other disks.

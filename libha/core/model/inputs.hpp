@@ -287,6 +287,7 @@ struct StartGuest {
   Ticket request;
   GuestEntry entry;  // as in Protect; no xml: as it is recorded
   Duration patience{};
+  std::string followed_xml{};  // the newest known definition, whose disks the entry's has taken
 };
 struct StopGuest {
   Ticket request;

@@ -350,6 +350,8 @@ struct Assignment {
   RecoveryId recovery;
   std::int32_t priority{0};
   std::optional<Link> link{};  // of a migration, from format level 2 on
+  // A definition newer than the record, without which the target does not claim. Level 4.
+  std::optional<DefinitionStamp> announced{};
   // A migration to another domain, whose hosts' boots are unknown here. Level 4.
   bool leaves_domain() const { return cause == Cause::migrate && target_incarnation.is_none(); }
   friend bool operator==(const Assignment&, const Assignment&) = default;

@@ -212,9 +212,9 @@ TEST_CASE("decision_names_lying_bmcs_in_order") {
   bad.push_back(0);
   CHECK_FALSE(decode_decision(bad));
   // The first of them. Behind them stand the numbers of five other lists, the guardian with one
-  // byte more, no maintenances, no fences, no retirements, no BMCs, no changes in wards, no moves
-  // of balancing, and an empty ruling on health.
-  const auto list = without.size() - 13 - 2 - 2 - 2 - 2 - 2 - 2 - 6;
+  // byte more, no maintenances, no fences, no retirements, no BMCs, no changes in wards, no
+  // announced definitions, no moves of balancing, and an empty ruling on health.
+  const auto list = without.size() - 13 - 2 - 2 - 2 - 2 - 2 - 2 - 2 - 6;
   bad = bytes;
   bad[list] = bad[list + 12];  // two of one host, or out of order
   bad[list + 1] = bad[list + 13];
@@ -662,6 +662,8 @@ TEST_CASE("groups_hangs_and_planned_work_are_stored_from_level_3") {
   decision.disarmed.emplace().boots = {{HostId{2}, 5, Bits128{{7}}}};
   decision.maintenances = {{HostId{3}, {true, true, WallTime{9}, "root"}}};
   decision.ward_changes = {{{}, HostId{8}, 3, Generation{4}, Instant{Duration{5}}}};
+  auto& assignment = decision.assignments.emplace_back(samples::assignment());
+  assignment.announced = {assignment.guest, HostId{2}, 3, Generation{4}, Instant{Duration{6}}};
   CHECK(decode_decision(encode_decision(decision, kRoom).value()).value() == decision);
 
   const Key key(std::array<std::uint8_t, kKeyBytes>{7, 7});

@@ -3,6 +3,8 @@
 #include <catch2/catch.hpp>
 
 #include "core/decider_samples.hpp"
+#include "libha/core/base/fourth_level.hpp"
+#include "libha/core/model/unrecorded.hpp"
 
 using namespace wardom;
 using namespace wardom::core;
@@ -39,6 +41,17 @@ TEST_CASE("an_assignment_names_the_claims_that_have_ended", "[assignments]") {
   CHECK(assignment.generation == Generation{2});
   CHECK(assignment.target_incarnation == boot(5));
   CHECK(assignment.ended == std::vector<Assignment::Ended>{{kPeer, boot(5), Generation{1}}});
+}
+
+TEST_CASE("an_assignment_names_a_definition_that_is_newer_than_the_record", "[assignments]") {
+  OneAssignment c;
+  CHECK_FALSE(c.assignments.all().at(0).announced);
+  const UnrecordedDefinition told{kPeer, 5, Generation{1}, at(60), {guest_id(1), "g1", "<new/>"}};
+  c.board.on_unrecorded(told);
+  c.cell.change().level = kFourthLevel;
+  CHECK(c.assignments.draft(guest_id(1), &c.facts(1), Cause::verdict).announced == stamp_of(told));
+  c.cell.change().level = Level{3};
+  CHECK_FALSE(c.assignments.draft(guest_id(1), &c.facts(1), Cause::verdict).announced);
 }
 
 TEST_CASE("an_unclaimed_assignment_is_withdrawn_and_its_generation_not_reused", "[assignments]") {

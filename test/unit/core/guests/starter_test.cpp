@@ -35,6 +35,44 @@ TEST_CASE_METHOD(GuestsRig, "rival_claim_ends_in_a_refusal_without_a_start", "[s
   CHECK(orders.acts.empty());
 }
 
+TEST_CASE_METHOD(GuestsRig, "claim_waits_for_the_definition_that_the_decider_knew", "[starter]") {
+  stored[kPeer].guests = {entry_in(GuestPhase::yielded)};
+  const auto& record = stored[kPeer].guests[0];
+  UnrecordedDefinition told{kPeer, record.holder.number, record.generation, at(60),
+                            GuestDefinition{kWeb, "g1", "<older/>"}};
+  decision.assignments = {assigned(Cause::yielded)};
+  decision.assignments[0].announced = {kWeb, kPeer, told.boot, told.generation, at(70)};
+  load();
+  starter.tick(turn);
+  CHECK(table.find(kWeb) == nullptr);
+  board.on_unrecorded(told);
+  starter.tick(turn);
+  CHECK(table.find(kWeb) == nullptr);
+  told.defined_at = at(70);
+  told.definition.xml = "<newest/>";
+  board.on_unrecorded(told);
+  starter.tick(turn);
+  check_claims();
+  CHECK(entry().xml == "<newest/>");
+}
+
+TEST_CASE_METHOD(GuestsRig, "pacemakers_xml_must_follow_the_announced_definition", "[starter]") {
+  const bool follows = GENERATE(false, true);
+  stored[kPeer].guests = {entry_in(GuestPhase::yielded)};
+  const auto& record = stored[kPeer].guests[0];
+  decision.assignments = {assigned(Cause::start)};
+  load();
+  board.on_unrecorded(
+      {kPeer, record.holder.number, record.generation, at(60), {kWeb, "g1", "<new/>"}});
+  requests.add_start({kRequest, record, std::chrono::minutes{1}, follows ? "<new/>" : record.xml},
+                     now());
+  starter.tick(turn);
+  starter.on_start_listed(grant_listing(), turn);
+  check_claims();
+  CHECK(orders.list_starts.empty() == !follows);
+  if (!follows) CHECK(mentions(take_reply().text, "a newer definition"));
+}
+
 TEST_CASE_METHOD(GuestsRig, "guests_start_by_priority_one_at_a_time", "[starter]") {
   stored[kPeer].guests = {entry_in(GuestPhase::yielded), entry_in(GuestPhase::yielded, 2)};
   stored[kPeer].guests[1].priority = 5;
