@@ -163,13 +163,15 @@ struct LinkedPair {
     return v6 ? "fd99:" + std::to_string(link) + "::" + std::to_string(id)
               : sandbox::Hosts::address(link, id);
   }
-  // Sends until a new datagram has come through on the link.
+  // Sends until one of this call's datagrams has come through: earlier ones may still be queued.
   bool passes(Link link, std::chrono::milliseconds limit = 3s) {
-    const auto before = two.adapter->counters(link).received;
+    const auto beat = text("beat " + std::to_string(++calls));
     return eventually(
         [&] {
-          one.adapter->send(kTwo, link, text("beat"));
-          return two.adapter->counters(link).received > before;
+          one.adapter->send(kTwo, link, beat);
+          return std::ranges::any_of(two.all(), [&](const port::Datagram& datagram) {
+            return datagram.link == link && datagram.bytes == beat;
+          });
         },
         limit);
   }
@@ -180,6 +182,7 @@ struct LinkedPair {
   }
   sandbox::Hosts hosts;
   int last_id;
+  int calls{0};
   Listener one, two;
 };
 
