@@ -132,7 +132,10 @@ void Lease::resume(Instant now) {
   timeout_ = kept.timeout;
   if (ladder_->rung(now) == Rung::ended) return;
   // An idle host's keeper has stopped. Its window counts on without a watchdog.
-  if (kept.disarmed) return held_ ? finish_leaving(kept.timeout) : void();
+  if (kept.disarmed) {
+    ladder_->set_disarmed();
+    return held_ ? finish_leaving(kept.timeout) : void();
+  }
   auto opened = open_watchdog();
   if (!opened) {
     ladder_->lapse();

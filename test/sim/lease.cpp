@@ -19,6 +19,7 @@ void Domain::resume_lease(Host& host) {
   const auto terms =
       host.ladder && !host.ladder->distrusted() && !forgets ? host.ride->kept() : std::nullopt;
   if (host.ladder) ladder.resume(host.ladder->kept(), {local(host, clock.now())});
+  if (ladder.idle() && !host.dog.armed) ladder.set_disarmed();
   host.ladder = ladder;
   host.ride.emplace(rides_out(host), options.timing.feed_window);
   if (terms) host.ride->resume(*terms);
@@ -83,7 +84,8 @@ void Domain::tend_lease(Host& host) {
       written_until[guest] = {host.id, clock.now() + disk.between(Duration{0}, kLate)};
     stop_qemu(host, guest, port::StopCause::host_signal);
   }
-  look_at_quiet(host, options.stays_up && !found && (!open || early), now);
+  const bool looks = options.stays_up || ladder.released();
+  look_at_quiet(host, looks && !found && (!open || early), now);
 }
 
 // Part of the third rung: what is left of the guests, and what follows from there being nothing.

@@ -74,7 +74,13 @@ class Ladder {
   }
 
   // A lease is about to be published: from now on observers may count on this window.
-  void hold_lease() { lease_ = true; }
+  void hold_lease() {
+    lease_ = true;
+    disarmed_ = false;
+  }
+  // An idle host's keeper has stopped, and no watchdog runs until hold_lease(). No lease is
+  // published either, so a stall does not end the window: the host would wait for a reset for ever.
+  void set_disarmed() { disarmed_ = true; }
   // It was not published after all, and no watchdog runs.
   void release_lease() { lease_ = idle_ = false; }
   // True: the slot says so, acknowledged. False: it is about to publish the lease again. Returns
@@ -230,7 +236,7 @@ class Ladder {
     if (!lease_ || !window_end()) return;
     if (!rests_ && submitted_ && now >= kill_at()) killing_ = true;
     if (idle_ && killing_ && !stays_until_) stays_until_ = now + t_f_;
-    if (now >= *window_end()) ended_ = true;
+    if (now >= *window_end() && !disarmed_) ended_ = true;
   }
   bool stays() const { return quiet_since_ || released_ || (idle_ && killing_); }
   std::optional<Instant> window_end() const {
@@ -266,6 +272,7 @@ class Ladder {
   bool rests_{false};
   bool wakes_{false};
   bool idle_{false};
+  bool disarmed_{false};
   Instant woken_at_;
   Instant fed_until_;  // while it rests
 };

@@ -52,6 +52,19 @@ TEST_CASE("idle_ladder_is_fed_past_its_window_and_cannot_take_the_lease_again") 
   CHECK_FALSE(ladder.extend(Instant{200s}, Instant{200s}));
 }
 
+TEST_CASE("stall_does_not_end_a_ladder_whose_watchdog_is_disarmed") {
+  Ladder ladder(20s);
+  ladder.resume(idle_since_100_s().kept(), Instant{200s});
+  ladder.set_disarmed();
+  CHECK(ladder.rung(Instant{300s}) == Rung::killing);
+  CHECK_FALSE(ladder.extend(Instant{300s}, Instant{300s}));
+  ladder.release(Instant{300s});
+  ladder.renew();
+  REQUIRE(ladder.extend(Instant{400s}, Instant{400s}));
+  ladder.hold_lease();
+  CHECK(ladder.rung(Instant{420s}) == Rung::ended);
+}
+
 TEST_CASE("ladder_that_is_idle_no_more_ends_with_its_window") {
   auto ladder = idle_since_100_s();
   ladder.stay_up(Instant{114s});
