@@ -8,6 +8,7 @@ Run as root: /usr/bin/python3 test/lab/test_scenarios_guest_state.py
 from __future__ import annotations
 
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 from chaos_watch import has_run
 from migration_support import TIMEOUT_S, MemoryCase, add_overlay
@@ -94,6 +95,28 @@ class Paused(StateCase):
                           "virsh suspend g1; wardomctl migration cancel g1")
         self.await_held_on(self.source)
         self.quiet_watch(1.0)  # libvirt resumes it, and Wardom pauses it again
+        self.assert_paused_and_resume(self.source)
+
+    def await_backup_and_pause(self) -> None:
+        eventually("the backup has begun",
+                   lambda: "Backup" in self.virsh(self.source, "domjobinfo", "g1"), 6.0)
+        try:
+            eventually("it is paused again",
+                       lambda: self.virsh(self.source, "domstate", "g1") == "paused", 5.0)
+        finally:
+            self.virsh(self.source, "domjobabort", "g1")
+
+    def test_a_backup_that_follows_a_cancellation_does_not_delay_the_pause(self) -> None:
+        self.begin_slow_migration()
+        self.virsh(self.source, "suspend", "g1")
+        with ThreadPoolExecutor(2) as pool:
+            pool.submit(self.cluster.run, self.source, "virsh", "backup-begin", "g1", "/dev/stdin",
+                        stdin=BACKUP)
+            eventually("the backup is asked for", lambda: self.cluster.run(
+                self.source, "pgrep", "-f", "^virsh backup-begin").returncode == 0, 5.0)
+            pool.submit(self.cluster.run, self.source, "wardomctl", "migration", "cancel", "g1")
+            self.await_backup_and_pause()
+        self.await_held_on(self.source)
         self.assert_paused_and_resume(self.source)
 
     def test_a_guest_that_is_paused_while_its_target_is_prepared_stays_paused(self) -> None:

@@ -166,8 +166,13 @@ ActDone migrate_guest(virConnectPtr conn, MigrationJob& job, bool encrypted,
   if (spec.method == core::MigrationMethod::post_copy)
     return run_post_copy(conn, found.guest.get(), job, plan);
   HaltWatch halt(found.guest.get(), job.surroundings().marker_dir, HaltWatch::Job::is_new);
+  unsigned long long downtime_before = 0;
+  virDomainMigrateGetMaxDowntime(found.guest.get(), &downtime_before, 0);
   if (const auto failure = run_pre_copy(found.guest.get(), job, plan, halt)) {
     halt.restore_pause(found.guest.get(), resume_if_left_paused(conn, guest));
+    // QEMU ends its throttle with the job, but keeps this. It comes after the pause, since libvirt
+    // holds it up for 30 s behind a backup that has waited for the job's end.
+    if (downtime_before > 0) virDomainMigrateSetMaxDowntime(found.guest.get(), downtime_before, 0);
     ActDone answer = failed(conn, guest, failure->error);
     answer.not_converging = failure->not_converging;
     answer.would_repeat = failure->would_repeat || (failure->not_converging && no_post_copy);

@@ -72,8 +72,6 @@ bool is_lasting_refusal(int code) {
 std::optional<PreCopyFailure> run_pre_copy(virDomainPtr guest, MigrationJob& job,
                                            const MigrationPlan& plan, const HaltWatch& halt) {
   const auto pilot = std::make_shared<PreCopyPilot>(job);
-  unsigned long long downtime_before = 0;
-  virDomainMigrateGetMaxDowntime(guest, &downtime_before, 0);
   if (!pilot->apply_downtime(guest))
     return PreCopyFailure{"limit its downtime: " + last_fault().text};
   std::optional<DepartureWatch> departure;
@@ -90,8 +88,6 @@ std::optional<PreCopyFailure> run_pre_copy(virDomainPtr guest, MigrationJob& job
                   pilot->on_reading(watched, reading, rate);
               });
   if (!fault) return std::nullopt;
-  // QEMU ends its throttle with the job, but keeps this.
-  if (downtime_before > 0) virDomainMigrateSetMaxDowntime(guest, downtime_before, 0);
   if (halt.state() == port::RunState::crashed) return PreCopyFailure{"the guest has crashed"};
   // Whatever the error: the abort closes the job's connections, and QEMU may report that first.
   if (!pilot->given_up().empty()) return PreCopyFailure{pilot->given_up(), true};
