@@ -20,6 +20,7 @@ namespace fs = std::filesystem;
 
 struct Scan {
   fs::path image;
+  std::string stem{image.stem()};
   fs::file_time_type written{};
   std::optional<fs::path> overlay{};
   // Named and dated like an overlay, but wardomd, which has no capabilities, may not read them.
@@ -35,9 +36,7 @@ struct Scan {
 };
 
 // As web.snap, which is libvirt's choice, or web-snap.qcow2 for web.qcow2.
-bool named_after(const fs::path& file, const fs::path& image) {
-  const std::string name = file.filename();
-  const std::string stem = image.stem();
+bool named_after(std::string_view name, std::string_view stem) {
   return name.starts_with(stem) && name.find_first_of(".-_", stem.size()) == stem.size();
 }
 
@@ -49,8 +48,9 @@ void examine(const fs::path& file, const std::vector<Scan*>& scans) {
   const auto is_older = [&](const Scan* scan) { return written > scan->written + kOverlayNewerBy; };
   const auto backing =
       std::ranges::any_of(scans, is_older) ? proc::read_backing_name(file) : std::nullopt;
+  const std::string name = file.filename();
   for (auto* scan : scans) {
-    const bool likely = named_after(file, scan->image);
+    const bool likely = named_after(name, scan->stem);
     if (likely) scan->note(failure);
     if (!is_older(scan)) continue;
     if (!backing && likely) scan->unreadable.push_back(file);
@@ -70,8 +70,9 @@ void search_folder(const fs::path& folder, const std::vector<Scan*>& scans,
     files.push_back(at->path());
   for (auto* scan : scans) scan->note(error);
   const auto others = std::partition(files.begin(), files.end(), [&](const fs::path& file) {
+    const std::string name = file.filename();
     return std::ranges::any_of(scans,
-                               [&](const Scan* one) { return named_after(file, one->image); });
+                               [&](const Scan* one) { return named_after(name, one->stem); });
   });
   for (auto file = files.begin(); file != others; ++file) examine(*file, scans);
   const auto until = std::chrono::steady_clock::now() + budget;

@@ -123,8 +123,8 @@ class Removal {
   }
 
   // Up to Pacemaker 2.1.6, crm_node may disconnect before the controller has read its request. The
-  // controller then creates the node again at the next change of the ring. On a busy host the
-  // controller is in time only if it preempts crm_node.
+  // controller then creates the node again at the next change of the ring. So the removal is
+  // repeated, at a low priority, which may let a busy controller run first.
   Outcome<void> remove_pacemaker_node() {
     constexpr Duration kForgottenWithin = std::chrono::minutes{1};
     // An interrupted run may have taken the node's name out of corosync.conf. The CIB may have the

@@ -31,12 +31,13 @@ bool is_member(const Ballot& ballot, HostId host) {
 // Its domain has retired it and not admitted it again, so no later boot of it gets a guest, or a
 // verdict.
 bool is_removed(const disk::Survey& records, HostId host, DomainId domain) {
+  if (!has_retirement(records, host)) return false;
   const Ballot* newest = nullptr;
   for (const auto& [view, ballot] : records.ballots)
     if (ballot && view.domain == domain && is_member(*ballot, view.writer) &&
         (newest == nullptr || newest->decided < ballot->decided))
       newest = &*ballot;
-  return newest != nullptr && !is_member(*newest, host) && has_retirement(records, host);
+  return newest != nullptr && !is_member(*newest, host);
 }
 
 // For each host the name of one guest that it holds, and that no host has claimed since.

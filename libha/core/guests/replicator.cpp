@@ -66,6 +66,7 @@ std::string why_resource_is_shared(const Board& board, const GuestEntry& guest) 
 void Replicator::on_table_reset() {
   admitted_.clear();
   unused_from_.clear();
+  noted_table_.reset();
   lease_ended_ = false;
   for (auto& fence : fences_) fence.revision.reset();
 }
@@ -112,8 +113,10 @@ void Replicator::note_unused() {
   const auto revision = table_.revision();
   for (auto& [resource, from] : unused_from_) from = from.value_or(revision);
   // A use may have ended between the loading of the table and this tick.
-  for (const auto& read : board_.table(table_.self()).record.guests)
-    for (const auto& resource : resources_of(read)) unused_from_.try_emplace(resource, revision);
+  if (const auto& read = board_.table(table_.self());
+      std::exchange(noted_table_, read.sequence) != read.sequence)
+    for (const auto& entry : read.record.guests)
+      for (const auto& resource : resources_of(entry)) unused_from_.try_emplace(resource, revision);
   for (const auto& own : table_.entries())
     for (const auto& resource : resources_of(own)) {
       auto& from = unused_from_.try_emplace(resource, revision).first->second;

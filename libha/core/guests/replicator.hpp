@@ -117,6 +117,7 @@ class Replicator {
   std::map<std::string, Released> released_;
   // By resource: a revision of the own table from which on no entry uses it. None: one does.
   std::map<std::string, std::optional<std::uint64_t>> unused_from_;
+  std::optional<Sequence> noted_table_;  // the stored own table whose resources are in there
   std::vector<Fence> fences_;
   std::map<std::string, Instant> handler_at_;  // by resource: its latest request
   bool lease_ended_{false};
