@@ -344,8 +344,14 @@ void Scheduler::assign_one(const Place& chosen, Turn& turn) {
   waves_.begins(*old.entry, turn.now.at);
   if (!recovery.is_zero()) open_recoveries_.try_emplace(recovery, old.host);
   assignments_.add(assignment);
-  // The former host may have been unable to report this.
-  if (lost_on_arrival || (assignment.cause == Cause::yielded && facts.top == old.entry->generation))
+  // The former host may have been unable to report this. A later claim may be of the recovery that
+  // a verdict on that host had begun before its yield.
+  const auto is_of_recovery = [&](const Claim& claim) {
+    return claim.entry->generation > old.entry->generation && claim.entry->recovery == recovery;
+  };
+  const bool is_retry = recovery.is_zero() ? facts.top != old.entry->generation
+                                           : std::ranges::any_of(facts.claims, is_of_recovery);
+  if (lost_on_arrival || (assignment.cause == Cause::yielded && !is_retry))
     turn.note(
         {Severity::notice, "decider", old.host, chosen.guest, recovery, Step::yielded,
          old.entry->name + " was yielded by " + host_text(old.host) + ": " + old.entry->reason,

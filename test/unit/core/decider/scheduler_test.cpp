@@ -61,6 +61,25 @@ TEST_CASE("a_recovery_finishes_when_its_guest_runs_again", "[scheduler]") {
   CHECK(c.noted("every guest of host 2 is settled"));
 }
 
+TEST_CASE("a_yield_is_noted_until_its_own_recovery_has_had_a_claim", "[scheduler]") {
+  Scheduling c;
+  auto yielded = held_guest(1);
+  yielded.phase = GuestPhase::yielded;
+  yielded.recovery.bytes[0] = 77;
+  c.tables[kPeer].guests = {yielded};
+  auto refused = held_guest(1);
+  refused.phase = GuestPhase::refused;
+  refused.generation = Generation{2};
+  refused.xml.clear();
+  const bool is_retry = GENERATE(false, true);
+  refused.recovery = is_retry ? yielded.recovery : verdict_on(kPeer).recovery;
+  c.give(kSelf, refused, 60);
+  c.hear(kThird, 100);
+  c.run_round(100);
+  REQUIRE(c.assignments.any_to(kThird));
+  CHECK(c.noted("was yielded by host 2") != is_retry);
+}
+
 TEST_CASE("an_unplaced_guest_backs_off_until_a_host_becomes_fit", "[scheduler]") {
   Scheduling c;
   c.run_round(100);
