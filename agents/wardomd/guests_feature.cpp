@@ -92,7 +92,7 @@ void GuestsFeature::after_turn() {
   devices_.after_turn();
   announcements_.tick();
   if (owners_) owners_->confirm_claims(context_.to_core);
-  if (!hurries_stores_ && !context_.member().ended_guests().empty()) poll_stores();
+  if (!hurries_stores_ && stall_watch_.owes_probe(context_.member())) poll_stores();
 }
 
 ConflictCheck GuestsFeature::conflict_check() {
@@ -146,7 +146,7 @@ void GuestsFeature::recall_guests() {
 
 void GuestsFeature::poll_stores() {
   stall_watch_.poll(context_.member(), read_clocks().at);
-  hurries_stores_ = !context_.member().ended_guests().empty();
+  hurries_stores_ = stall_watch_.owes_probe(context_.member());
   store_timer_
       .emplace(context_.io,
                hurries_stores_ ? StallWatch::kHurriedPollInterval : StallWatch::kPollInterval)

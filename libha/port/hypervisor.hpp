@@ -44,6 +44,7 @@ struct GuestState {
   // For the switch of a migration, or since libvirt could not resume it.
   bool paused_by_libvirt{false};
   bool asleep{false};  // paused, since it has suspended itself to RAM
+  bool paused_by_user{false};
   bool out_of_space{false};  // paused by an error, which is that its storage is full
 };
 

@@ -11,7 +11,8 @@ class StartAborter {
  public:
   // Returns at once. Answered by a core::ActDone with this ticket and Act::abort_start. ok: no
   // process of the guest's QEMU is left, and a start that the hook has allowed so far can no longer
-  // spawn one. The caller must make the hook deny the guest before it calls this.
+  // spawn one; `stopped` is by_admin if one had been spawned. The caller must make the hook deny
+  // the guest before it calls this.
   virtual void abort_start(Ticket ticket, GuestId guest, std::string name) = 0;
 
  protected:

@@ -80,6 +80,7 @@ core::GuestSeen seen_of(const port::GuestState& state) {
   seen.in_post_copy = state.in_post_copy;
   seen.paused_by_libvirt = state.paused_by_libvirt;
   seen.asleep = state.asleep;
+  seen.paused_by_user = state.paused_by_user;
   seen.out_of_space = state.out_of_space;
   return seen;
 }

@@ -17,7 +17,7 @@ constexpr std::uint8_t kAllFlags =
     kVolumeOk | kHypervisorOk | kLeaving | kReleased | kRestarting;
 constexpr std::size_t kBmcSessionsBytes = 51;
 constexpr std::size_t kThirdLevelBytes = 8 + 8 + 32 + 24;
-constexpr std::size_t kFourthLevelBytes = 3 + 16 + 8 + 8 + 8 + 28 + 7 + 8;
+constexpr std::size_t kFourthLevelBytes = 3 + 16 + 8 + 8 + 8 + 28 + 7 + 8 + 8;
 constexpr std::size_t kBeatLevelAt = 4;
 constexpr std::size_t kBeatHeadBytes = 12;  // what is the same in every level
 
@@ -109,6 +109,7 @@ void write_fourth_level(FixedWriter& out, const Beat& beat) {
   out.u8(static_cast<std::uint8_t>(outage.guardian.disks));
   out.flag(outage.guardian.awaits_takeover);
   out.u64(beat.word.guardian_granted);
+  out.u64(beat.announcements);
 }
 
 void read_fourth_level(Reader& in, Beat& beat) {
@@ -124,6 +125,7 @@ void read_fourth_level(Reader& in, Beat& beat) {
   outage.guardian = {DomainId{in.u16()}, in.flag(), HostId{in.u16()},
                      in.enumeration(GuestDisks::no_guest), in.flag()};
   beat.word.guardian_granted = in.u64();
+  beat.announcements = in.u64();
 }
 
 Beat read_body(Reader& in, Link link, std::uint8_t flags) {

@@ -55,16 +55,22 @@ struct PidDir {
     ::close(ready[0]);
     return spawned;
   }
-  bool abort() const { return proc::abort_start(guest, "g1", dir).has_value(); }
+  bool abort() const { return abort_meets_qemu().has_value(); }
+  // nullopt: it has failed.
+  std::optional<bool> abort_meets_qemu() const {
+    const auto aborted = proc::abort_start(guest, "g1", dir);
+    return aborted ? std::optional(aborted.value()) : std::nullopt;
+  }
 };
 
 }  // namespace
 
 TEST_CASE("abort_stops_a_late_spawn_until_the_hook_allows_a_new_start") {
   PidDir host;
-  if (GENERATE(false, true)) std::ofstream(host.file) << "1";  // of a QEMU that has ended
-  REQUIRE(host.abort());
-  CHECK(host.abort());
+  const bool has_ended = GENERATE(false, true);
+  if (has_ended) std::ofstream(host.file) << "1";
+  REQUIRE(host.abort_meets_qemu() == has_ended);
+  CHECK(host.abort_meets_qemu() == false);
   CHECK_FALSE(host.spawn(to_uuid(host.guest)));
   proc::unblock_start("g1", host.dir);
   CHECK(host.spawn(to_uuid(host.guest)));
@@ -73,7 +79,7 @@ TEST_CASE("abort_stops_a_late_spawn_until_the_hook_allows_a_new_start") {
 TEST_CASE("abort_kills_a_qemu_and_a_process_that_is_about_to_become_one") {
   PidDir host;
   REQUIRE(host.spawn(GENERATE(false, true) ? to_uuid(host.guest) : ""));
-  REQUIRE(host.abort());
+  REQUIRE(host.abort_meets_qemu() == true);
   CHECK(std::filesystem::is_directory(host.file));
   int status = 0;
   REQUIRE(::waitpid(std::exchange(host.child, 0), &status, 0) > 0);

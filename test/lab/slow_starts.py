@@ -11,6 +11,7 @@ import time
 import unittest
 
 from scenario_support import ANY_ID, TEST_HOOK, ScenarioCase, eventually
+from test_scenarios_stall import store_blocked
 
 IMAGE = "/var/tmp/locked.img"
 # No disk, so nothing to boot.
@@ -20,7 +21,7 @@ FILE_DISK = (f"<disk type='file'><driver name='qemu' type='raw'/><source file='{
              "<target dev='vdb' bus='virtio'/></disk>")
 
 
-class Starts(ScenarioCase):
+class StartCase(ScenarioCase):
     up_words = ("--profile", "default", "--hosts", "3", "--guests", "1")
 
     def sh(self, host: str, line: str, stdin: str | None = None) -> str:
@@ -59,6 +60,29 @@ class Starts(ScenarioCase):
     def timeline(self, asked: str) -> str:
         return self.cluster.must(asked, "wardomctl", "timeline")
 
+
+class HangBesideAStall(StartCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.cluster.install_script("n2", "/usr/bin/ss", "#!/bin/sh\n")  # aborts no connection
+
+    def test_a_guest_that_has_run_waits_for_its_last_write(self) -> None:
+        self.recover_into_hang("started")
+        self.await_on("n2", 30)
+        with store_blocked(self.cluster, "n2"):
+            eventually("it is killed", lambda: not self.cluster.truth()["g1"]["running_on"], 60)
+            self.await_problem("n2", "guest-write-pending", "g1")
+            time.sleep(20)  # longer than L_late
+            self.assertEqual(self.cluster.truth()["g1"]["running_on"], [])
+        self.await_on("n3", 90)
+
+    def test_a_guest_without_a_qemu_does_not_wait(self) -> None:
+        self.recover_into_hang("prepare")
+        with store_blocked(self.cluster, "n2"):
+            self.await_on("n3", 90)
+
+
+class Starts(StartCase):
     def calls_off(self, operation: str) -> None:
         self.recover_into_hang(operation)
         self.await_on("n3", 90)

@@ -192,6 +192,8 @@ add_test(NAME sim.replay_long COMMAND wardom-sim --hours 0.16667
          --replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds_long.txt)
 add_test(NAME sim.replay_operations COMMAND wardom-sim --operations
          --replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds_operations.txt)
+add_test(NAME sim.replay_domains_operations COMMAND wardom-sim --domains --operations --hours 0.17
+         --replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds_domains_operations.txt)
 add_test(NAME sim.replay_across COMMAND wardom-sim --across --hours 0.17
          --replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds_across.txt)
 add_test(NAME sim.replay_ceph COMMAND wardom-sim --ceph
@@ -205,6 +207,6 @@ add_test(NAME sim.replay_restarts COMMAND wardom-sim --restarts
 add_test(NAME sim.planted COMMAND wardom-sim-planted --planted)
 set_tests_properties(sim.drbd sim.replay_drbd sim.nfs sim.seeds sim.five_hosts sim.many_hosts sim.rollouts sim.upgrades sim.long sim.domains sim.replay sim.replay_long sim.planted
                      sim.restarts sim.replay_rollouts sim.ceph sim.replay_ceph sim.operations sim.replay_operations sim.domains_operations
-                     sim.across sim.replay_across sim.replay_restarts
+                     sim.across sim.replay_across sim.replay_restarts sim.replay_domains_operations
                      PROPERTIES LABELS "sim;fast" TIMEOUT 300)
 scale_timeouts_for_sanitizers()

@@ -107,6 +107,30 @@ TEST_CASE("a_guardian_leaves_a_guest_whose_change_never_reached_the_volume") {
   CHECK(site.guardian_tells("may name old disks: " + guest.name) == !recorded);
 }
 
+TEST_CASE("a_recovery_waits_for_a_change_that_only_one_survivor_has_heard_of") {
+  Guarded site(1);
+  const auto on_first = [&](const GuestTruth& one) { return site.d.runner(one.id)->index == 0; };
+  auto& guest = *std::ranges::find_if(site.d.guests, on_first);
+  const std::size_t informed = GENERATE(1U, 2U);
+  auto& other = site.host(kEach - informed);
+  site.strike_now(FaultKind::volume_cut, 0, kForEver);
+  site.run_for(kTimeout / 4);
+  site.d.redefine(guest);
+  site.run_for(ms(1000));
+  const auto told = site.host(0).loop->member().unrecorded_definitions().at(0);
+  site.d.to_daemon(site.host(informed), ms(1), core::Input{told});
+  site.run_for(ms(1000));
+  CHECK(other.loop->member().evidence().of(site.host(informed).id).beats.newest->announcements !=
+        0);
+  site.d.power_off(site.host(0), false, ms(0));
+  site.run_for(ms(6000));
+  CHECK(site.d.runner(guest.id) != &other);
+  site.d.to_daemon(other, ms(1), core::Input{told});
+  site.run_for(site.by_leases());
+  REQUIRE(site.d.runner(guest.id) != nullptr);
+  CHECK(site.d.runner(guest.id)->definitions.at(guest.id) == guest.version);
+}
+
 TEST_CASE("a_guardian_says_while_its_ward_depends_on_it") {
   Guarded site(1);
   CHECK_FALSE(site.guardian_tells("lacks the state volume on a host"));

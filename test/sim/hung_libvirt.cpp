@@ -53,12 +53,14 @@ void Hands::abort_start(Ticket ticket, GuestId guest, std::string) {
     if (h.daemon_life != life) return;
     ++d.marks["start aborted without libvirt"];
     if (d.options.planted != Planted::spawn_unblocked) h.blocked.insert(guest);
+    core::ActDone done;
     if (h.qemus.contains(guest) && d.options.planted != Planted::abort_spares_qemu) {
+      done.stopped = core::Stopped::by_admin;
       ++d.marks["QEMU killed without libvirt"];
       d.written_until[guest] = {h.id, d.clock.now() + kLate, !h.storage_ok};
+      d.guest_store.on_kill(h, guest);
       d.stop_qemu(h, guest, port::StopCause::failed);
     }
-    core::ActDone done;
     done.ticket = ticket;
     done.act = core::Act::abort_start;
     done.guest = guest;

@@ -531,8 +531,8 @@ port::GuestState Domain::state_of(const Host& host, GuestId guest) const {
                 : host.arrivals.contains(guest) || stopped ? port::RunState::paused
                 : state.persistent                          ? port::RunState::shut_off
                                                             : port::RunState::absent;
-  if (host.qemus.contains(guest) && operations.is_paused(guest))
-    state.state = port::RunState::paused;
+  state.paused_by_user = host.qemus.contains(guest) && operations.is_paused(guest);
+  if (state.paused_by_user) state.state = port::RunState::paused;
   state.paused_by_libvirt = host.left_paused.contains(guest);
   if (host.halves_running.contains(guest)) state.state = port::RunState::running;
   if (host.arrivals.contains(guest) && host.arrivals.at(guest).ending)

@@ -317,7 +317,8 @@ std::optional<port::GuestState> read_guest(virDomainPtr guest) {
   return port::GuestState{id_of(guest),  virDomainGetName(guest),
                           meaning.state, meaning.cause,
                           virDomainIsPersistent(guest) == 1, autostart != 0, {},
-                          meaning.in_post_copy, meaning.paused_by_libvirt, meaning.asleep};
+                          meaning.in_post_copy, meaning.paused_by_libvirt, meaning.asleep,
+                          meaning.paused_by_user};
 }
 
 }  // namespace wardom::libvirt

@@ -435,6 +435,7 @@ void LibvirtHypervisor::Impl::apply(const Early& event) {
   state.in_post_copy = meaning->in_post_copy;
   state.paused_by_libvirt = meaning->paused_by_libvirt;
   state.asleep = meaning->asleep;
+  state.paused_by_user = meaning->paused_by_user;
   // A guest without a definition is gone when it stops.
   const bool gone = state.state == RunState::shut_off && !state.persistent;
   if (gone) state.state = RunState::absent;

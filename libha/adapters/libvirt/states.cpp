@@ -29,6 +29,7 @@ constexpr int kPausedByApiError = 14;
 
 StateAndCause paused(int reason) {
   switch (reason) {
+    case VIR_DOMAIN_PAUSED_USER: return {.state = RunState::paused, .paused_by_user = true};
     case VIR_DOMAIN_PAUSED_MIGRATION:
     case kPausedByApiError: return {RunState::paused, StopCause::none, false, true};
     case VIR_DOMAIN_PAUSED_POSTCOPY:
@@ -124,6 +125,7 @@ std::optional<StateAndCause> LifecycleTable::meaning_of(const GuestId& guest, in
       if (detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY ||
           detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY_FAILED)
         return paused(VIR_DOMAIN_PAUSED_POSTCOPY);
+      if (detail == VIR_DOMAIN_EVENT_SUSPENDED_PAUSED) return paused(VIR_DOMAIN_PAUSED_USER);
       if (detail == VIR_DOMAIN_EVENT_SUSPENDED_MIGRATED) return paused(VIR_DOMAIN_PAUSED_MIGRATION);
       if (detail == VIR_DOMAIN_EVENT_SUSPENDED_API_ERROR) return paused(kPausedByApiError);
       return paused(detail == VIR_DOMAIN_EVENT_SUSPENDED_IOERROR    ? VIR_DOMAIN_PAUSED_IOERROR

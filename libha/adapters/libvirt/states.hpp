@@ -15,6 +15,7 @@ struct StateAndCause {
   bool in_post_copy{false};
   bool paused_by_libvirt{false};
   bool asleep{false};
+  bool paused_by_user{false};
   friend bool operator==(const StateAndCause&, const StateAndCause&) = default;
 };
 

@@ -8,6 +8,7 @@
 #include <chrono>
 #include <csignal>
 #include <cstring>
+#include <filesystem>
 #include <optional>
 #include <thread>
 
@@ -69,14 +70,16 @@ std::string kill_remaining(const GuestId& guest) {
 
 }  // namespace
 
-Result<void> abort_start(const GuestId& guest, const std::string& name,
+Result<bool> abort_start(const GuestId& guest, const std::string& name,
                          const std::string& pid_dir) {
   if (name.find('/') != std::string::npos) return failure("\"" + name + "\" is no guest's name");
   const auto until = std::chrono::steady_clock::now() + kAbortTimeout;
-  for (;;) {
+  std::error_code ignored;
+  bool has_met_qemu = std::filesystem::is_regular_file(pid_file_of(name, pid_dir), ignored);
+  for (;; has_met_qemu = true) {
     auto left = block_pid_file(guest, pid_file_of(name, pid_dir));
     if (left.empty()) left = kill_remaining(guest);
-    if (left.empty()) return success();
+    if (left.empty()) return has_met_qemu;
     if (std::chrono::steady_clock::now() >= until) return failure(left);
     std::this_thread::sleep_for(kAbortPoll);
   }

@@ -18,7 +18,8 @@ inline constexpr const char* kLibvirtPidDir = "/run/libvirt/qemu";
 // Blocks the pid file and kills the guest's QEMU. Success: no thread of it is left, and none will
 // be spawned until unblock_start(). Error: what is left; call again. A running guest of the same
 // name and another UUID is not touched. Takes some seconds at most, unless /proc hangs (left_of).
-Result<void> abort_start(const GuestId& guest, const std::string& name, const std::string& pid_dir);
+// The value is false if there was neither a pid file nor a process to kill.
+Result<bool> abort_start(const GuestId& guest, const std::string& name, const std::string& pid_dir);
 
 // For the hook, when it allows a new start. Does nothing where there is no block.
 void unblock_start(const std::string& name, const std::string& pid_dir);

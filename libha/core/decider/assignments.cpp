@@ -140,7 +140,7 @@ Assignments::Retired Assignments::retire(Turn& turn) {
                  assignment.recovery, Step::withdrawn,
                  host_text(assignment.target) + " did not claim it: withdrawn" +
                      (assignment.announced
-                          ? "; it needs the newest definition, which comes over Corosync's ring"
+                          ? "; it may lack the newest definition, which Corosync's ring carries"
                           : "")});
     }
     if (handed_back)

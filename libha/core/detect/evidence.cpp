@@ -332,7 +332,7 @@ bool same_words(const Beat& a, const Beat& b) {
          a.request == b.request && a.request_under == b.request_under && a.ring == b.ring &&
          a.cleared == b.cleared && a.device_digest == b.device_digest && a.word == b.word &&
          a.bmcs.sessions == b.bmcs.sessions && a.bmcs.crowded == b.bmcs.crowded &&
-         a.bmcs.waits == b.bmcs.waits;
+         a.bmcs.waits == b.bmcs.waits && a.announcements == b.announcements;
 }
 
 // So many may be acknowledged at the two ends of a silence on the links and on the volume.

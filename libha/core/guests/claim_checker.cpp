@@ -1,7 +1,6 @@
 #include "libha/core/guests/claim_checker.hpp"
 
 #include <algorithm>
-#include <tuple>
 
 #include "libha/core/base/host_text.hpp"
 #include "libha/core/guests/board_queries.hpp"
@@ -17,12 +16,12 @@ bool same_assignment(const Assignment& a, const Assignment& b) {
 
 }  // namespace
 
-bool ClaimChecker::lacks_announcement(const Assignment& assignment) const {
-  const auto& named = assignment.announced;
-  if (!named) return false;
-  const auto* told = board_.announced(assignment.guest);
-  return told == nullptr || std::tie(told->generation, told->defined_at) <
-                                std::tie(named->generation, named->defined_at);
+bool ClaimChecker::has_changed_since(const std::string& xml, GuestId guest) const {
+  if (const auto* unrecorded = board_.unrecorded_definition(guest)) return unrecorded->xml != xml;
+  // This host's own record has given way to its claim.
+  const auto* record = find_record(board_, guest);
+  return record != nullptr && record->host != table_.self() && !xml.empty() &&
+         !record->entry->xml.empty() && record->entry->xml != xml;
 }
 
 std::string ClaimChecker::objection(const Assignment& assignment) const {

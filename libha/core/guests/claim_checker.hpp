@@ -31,9 +31,8 @@ class ClaimChecker {
   ClaimChecker(const Evidence& evidence, const Board& board, const OwnTable& table)
       : evidence_(evidence), board_(board), table_(table) {}
 
-  // The decider knew a newer definition than this host does. Announcements go over the ring, which
-  // may still be forming anew when the assignment is read.
-  [[nodiscard]] bool lacks_announcement(const Assignment& assignment) const;
+  // `xml`: the guest's newest definition when a start was prepared; empty: there was none.
+  [[nodiscard]] bool has_changed_since(const std::string& xml, GuestId guest) const;
   // Why the claim must not become a start; empty: nothing speaks against it.
   std::string objection(const Assignment& assignment) const;
   // The same for the definition that is about to start, where only a storage fence allows that.

@@ -5,6 +5,13 @@
 #include "libha/core/model/needs.hpp"
 
 namespace wardom::core {
+namespace {
+
+constexpr Duration kAwaitedStoreInterval = std::chrono::seconds{1};
+// For a store that cannot even be looked up. One that is silent is known to be within 30 s.
+constexpr Duration kStoreProbeTimeout = std::chrono::seconds{45};
+
+}  // namespace
 
 bool LateWrites::possible(GuestId guest, Instant now) const {
   const auto* seen = guests_.find(guest);
@@ -27,6 +34,31 @@ const DiskWait* LateWrites::awaited_store(GuestId guest) const {
 bool LateWrites::stores_answered(GuestId guest, Instant ended) const {
   const auto& answered = guests_.disks().answered;
   return !probes_stores_ || (answered.contains(guest) && answered.at(guest) == ended);
+}
+
+bool LateWrites::awaits_stores(GuestId guest, WriteDrain& drain, bool& writes_late,
+                               Instant now) const {
+  const auto count_from = [&](Instant gone) {
+    writes_late = true;
+    drain = {.ended = drain.ended, .gone = gone, .probed = true};
+  };
+  if (!drain.probed && !stores_answered(guest, drain.ended)) {
+    drain.next = drain.ended + kStoreProbeTimeout;
+    if (guests_.store_wait(guest) == nullptr && now < drain.next) return true;
+    count_from(now);
+  }
+  drain.probed = true;
+  if (awaited_store(guest) == nullptr) return false;
+  count_from(now + kAwaitedStoreInterval);  // the store may answer at any time before that
+  return true;
+}
+
+void LateWrites::add_pending_write(const GuestEntry& own, std::vector<Problem>& list) const {
+  if (const auto* wait = awaited_store(own.guest))
+    list.push_back({wait->writes == DiskWait::Writes::queued ? "guest-write-pending/queued"_problem
+                                                             : "guest-write-pending"_problem,
+                    about_guest(own.name),
+                    {{"store", wait->store}}});
 }
 
 // Storage that stalled for the volume may have stalled for the guest's disks too, whose connections

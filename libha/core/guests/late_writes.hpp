@@ -3,20 +3,24 @@
 #pragma once
 
 #include <optional>
+#include <vector>
 
 #include "libha/core/detect/evidence.hpp"
 #include "libha/core/guests/kill_list.hpp"
 #include "libha/core/guests/local_guests.hpp"
 #include "libha/core/guests/own_table.hpp"
+#include "libha/core/model/problem.hpp"
 
 namespace wardom::core {
 
 // The wait of one guest whose QEMU is gone.
 struct WriteDrain {
-  Instant gone;
-  Instant next{gone};  // when to evaluate it again
+  Instant ended;
+  Instant gone{ended};  // L_late counts from here: later, if its stores were waited for
+  Instant next{gone};   // when to evaluate it again
   // Its end, less Evidence::stalled_for(). Known after the next own heartbeat.
   std::optional<Instant> until{};
+  bool probed{false};  // the state of its stores is known
 };
 
 class LateWrites {
@@ -38,11 +42,12 @@ class LateWrites {
   // This host may still write for the guest after its end: one of its disks has failed or is
   // silent, or the keeper killed it while this host's heartbeats were late.
   bool possible(GuestId guest, Instant now) const;
-  // The store for which a guest that has ended must wait before L_late even begins: this host has
-  // writes queued for it, or it answers no host, and may have received some. nullptr: none.
-  const DiskWait* awaited_store(GuestId guest) const;
-  // Its stores have answered probes that began after its end, so none had begun to stall unnoticed.
-  bool stores_answered(GuestId guest, Instant ended) const;
+  // Comes before drained() for a guest that has run here and may start elsewhere. true: its stores
+  // have yet to answer a probe that began after its end, or one of them stalls and may still take a
+  // write. Sets `writes_late` unless all have answered at once.
+  bool awaits_stores(GuestId guest, WriteDrain& drain, bool& writes_late, Instant now) const;
+  // Names the store that awaits_stores() waits for, if one stalls.
+  void add_pending_write(const GuestEntry& own, std::vector<Problem>& list) const;
   // Advances the wait; true: it is over. Never true before an own heartbeat after `drain.gone`.
   // `writes_late`: possible() held at some time while the guest was being ended.
   bool drained(WriteDrain& drain, bool writes_late, Instant now) const;
@@ -53,6 +58,11 @@ class LateWrites {
   bool quiet_long_enough(GuestId guest, Instant now) const;
 
  private:
+  // This host has writes queued for it, or it answers no host, and may have received some.
+  // nullptr: none.
+  const DiskWait* awaited_store(GuestId guest) const;
+  bool stores_answered(GuestId guest, Instant ended) const;
+
   const Evidence& evidence_;
   const OwnTable& table_;
   const LocalGuests& guests_;

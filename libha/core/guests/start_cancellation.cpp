@@ -17,10 +17,14 @@ StartCancellation::StartCancellation(GuestId guest, std::string reason, Instant 
 bool StartCancellation::advance(const Parts& parts, Turn& turn) {
   const auto now = turn.now.at;
   const auto* seen = parts.guests.find(guest_);
+  parts.progress.on_guest(seen);
   if (drain_ && runs(seen)) {  // a start has overtaken the kill
     drain_.reset();
     kill_at_ = now;
   }
+  if (drain_ && parts.progress.may_have_run() &&
+      parts.late_writes.awaits_stores(guest_, *drain_, writes_late_, now))
+    return false;
   // An abort that is still in progress could hit the guest's next start on this host.
   if (drain_) return !aborting_ && parts.late_writes.drained(*drain_, writes_late_, now);
   writes_late_ = writes_late_ || parts.late_writes.possible(guest_, now);
@@ -51,6 +55,10 @@ void StartCancellation::on_done(const ActDone& done, const Parts& parts, Turn& t
   } else if (aborting_ == done.ticket) {
     aborting_.reset();
     abort_at_ = now + kActRetryPause;
+    if (!done.ok || done.stopped != Stopped::none)
+      parts.progress.assume_run();
+    else if (!drain_)  // else libvirt has killed what there was
+      parts.progress.on_failed();
     if (done.ok)
       parts.writer.report_delay(
           guest_, Step::aborted,

@@ -10,6 +10,7 @@
 #include "libha/core/guests/late_writes.hpp"
 #include "libha/core/guests/local_guests.hpp"
 #include "libha/core/guests/own_table.hpp"
+#include "libha/core/guests/start_progress.hpp"
 #include "libha/core/model/turn.hpp"
 
 namespace wardom::core {
@@ -21,6 +22,7 @@ class StartCancellation {
     LocalGuests& guests;
     const LateWrites& late_writes;
     ClaimWriter& writer;
+    StartProgress& progress;
   };
 
   // From `abort_at` on it is ended without libvirt. `is_gone`: libvirt has said that no QEMU is
@@ -37,6 +39,8 @@ class StartCancellation {
   [[nodiscard]] const std::string& reason() const { return reason_; }
   [[nodiscard]] Instant since() const { return since_; }
   [[nodiscard]] bool drains() const { return drain_.has_value(); }
+  // When its QEMU was gone. Only if it drains().
+  [[nodiscard]] Instant ended() const { return drain_->ended; }
   [[nodiscard]] Instant next_deadline(bool libvirt_connected) const;
 
  private:

@@ -6,6 +6,7 @@
 
 #include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/host_text.hpp"
+#include "libha/core/base/local_formats.hpp"
 #include "libha/core/detect/outdated_record.hpp"
 #include "libha/core/guests/board_queries.hpp"
 #include "libha/core/guests/guest_orders.hpp"
@@ -63,6 +64,8 @@ void Starter::on_table_loaded(Instant now) {
     pending.assignment.target_incarnation = table_.me().incarnation;
     pending.inherited = true;
     pending.step = Unsettled{};
+    // The earlier daemon may have killed what ran.
+    if (!incoming || may_have_arrived(&entry)) pending.progress.assume_run();
     // Any other claim may be of a guest that ran before it was claimed.
     if (!incoming && !entry.recovery.is_zero() && entry.manager != Manager::pacemaker)
       pending.watch = watch_of(entry, now);
@@ -85,6 +88,7 @@ std::vector<GuestId> Starter::tick(Turn& turn) {
 // ---- claiming -----------------------------------------------------------------------------------
 
 void Starter::take_assignments(Turn& turn) {
+  announcements_.tick(turn.now.at);
   const auto* leading = board_.leading_decision();
   if (leading == nullptr || machine_stops_) return;
   const auto& me = table_.me();
@@ -97,8 +101,7 @@ void Starter::take_assignments(Turn& turn) {
     if (own != nullptr && own->generation >= assignment.generation) continue;
     if (own == nullptr && table_.entries().size() >= kMaxGuestsPerHost) continue;  // no room
     if (assignment.cause == Cause::start && lost_changes_.contains(assignment.guest)) continue;
-    if (checker_.lacks_announcement(assignment)) continue;
-    begin_claim(assignment, turn);
+    if (announcements_.admits(assignment, turn)) begin_claim(assignment, turn);
   }
 }
 
@@ -164,6 +167,7 @@ void Starter::write_claim(const Assignment& assignment, GuestEntry claim, Turn& 
   // The host of a first claim may have died before its confirmation.
   const bool was_held = record != nullptr && had_by(*record->entry) != Generation{} &&
                         (record->entry->phase != GuestPhase::claimed || record->entry->renews);
+  announcements_.warn_of_missed(assignment, turn);
   if (!writer_.write(assignment, std::move(claim), turn)) return;
   auto& pending = starts_[assignment.guest] = {assignment, Claiming{table_.revision()}};
   pending.unconfirmed = other_domains_ && !(was_held && table_.find(assignment.guest)->renews);
@@ -370,10 +374,13 @@ void Starter::check(GuestId guest, PendingStart& pending, Turn& turn) {
   if (!promote(guest, pending, turn)) return;
   const auto* request = requests_.find(guest);
   const bool brings_xml = request != nullptr && !request->entry.xml.empty();
-  if (cause != Cause::start || !brings_xml)
+  if (cause != Cause::start || !brings_xml) {
     writer_.refresh_definition(pending.assignment, facts, turn);
-  else if (unrecorded != nullptr && unrecorded->xml != request->followed_xml)
-    return refuse(guest, pending, "a newer definition has arrived meanwhile; start it again", turn);
+  } else if (checker_.has_changed_since(request->followed_xml, guest)) {
+    const std::string why = "a newer definition has arrived meanwhile";
+    requests_.fail(guest, kNotYet, why, turn);  // the agent asks again, and Pacemaker bans no host
+    return refuse(guest, pending, why, turn);
+  }
   if (const auto no = checker_.fence_objection(pending.assignment); !no.empty())
     return refuse(guest, pending, no, turn);
   // The newer definition may have other disks.
@@ -420,6 +427,7 @@ void Starter::start(PendingStart& pending, Turn& turn) {
   auto& act = order_act(arrived ? Act::resume : Act::start, *own, turn);
   act.xml = own->xml;
   pending.step = Starting{act.ticket, turn.now.at};
+  pending.progress.on_ordered();
   if (pending.watch) return;  // another attempt after an image lock
   if (!arrived && !runs(guests_.find(own->guest))) pending.watch = watch_of(*own, turn.now.at);
   turn.note({Severity::info, "target", table_.self(), own->guest, own->recovery, Step::starting,
@@ -439,6 +447,7 @@ void Starter::on_start_done(const ActDone& done, Turn& turn) {
     if (!retry_resume(guest, pending, turn.now.at))
       refuse(guest, pending, "libvirt: " + done.error, turn);
   } else if (done.settled && done.running == Running::no) {
+    if (done.act == Act::start) pending.progress.on_failed();
     if (done.image_locked && pending.watch)
       return await_image_lock(guest, pending, done.error, turn);
     // A QEMU may have existed for a moment.
@@ -456,7 +465,9 @@ void Starter::on_start_done(const ActDone& done, Turn& turn) {
 void Starter::await_libvirt(GuestId guest, PendingStart& pending, Turn& turn) {
   if (!guests_.responsive() || turn.now.at < std::get<Unsettled>(pending.step).poll_at) return;
   const auto* seen = guests_.find(guest);
-  if (pending.watch && seen != nullptr && seen->running == Running::paused) {  // it is starting up
+  const bool is_starting_up =
+      seen != nullptr && seen->running == Running::paused && !seen->paused_by_user;
+  if (pending.watch && is_starting_up) {
     pending.step = Unsettled{turn.now.at + kActRetryPause};
     return;
   }
@@ -600,6 +611,8 @@ void Starter::follow_post_copy(GuestId guest, PendingStart& pending, const Migra
 // An incoming copy that a person has resumed may be paused or gone again by the next tick. Its
 // source must learn that it ran, and then does not resume its own QEMU.
 void Starter::on_guest(const GuestSeen& seen) {
+  if (const auto found = starts_.find(seen.guest); found != starts_.end())
+    found->second.progress.on_guest(&seen);
   const auto* own = table_.find(seen.guest);
   if (seen.running != Running::yes || own == nullptr || own->up ||
       own->phase != GuestPhase::claimed_incoming)
@@ -633,6 +646,8 @@ void Starter::check_inherited_arrival(GuestId guest, PendingStart& pending, Turn
   if (runs(seen) && own->hand_over && own->hand_over->done &&
       (seen->running == Running::paused || own->hand_over->post_copy != PostCopy::no)) {
     pending.step = Arriving{{turn.now.at, HookOp::start}};
+    if (!own->up && own->hand_over->post_copy != PostCopy::switched) pending.progress = {};
+    pending.progress.on_guest(seen);
     return await_arrival(guest, pending, turn);
   }
   if (seen == nullptr || seen->running != Running::yes || !may_have_arrived(own))
@@ -664,6 +679,7 @@ void Starter::on_hook(const HookAllowed& allowed, Instant now) {
   if (found == starts_.end()) return guests_.expect_start(allowed.guest, now);
   auto* arriving = std::get_if<Arriving>(&found->second.step);
   if (arriving != nullptr) arriving->hooks.on_allowed(allowed.op, now);
+  if (found->second.assignment.cause != Cause::migrate) found->second.progress.on_hook(allowed.op);
 }
 
 StartAnswer Starter::may_arrive(GuestId guest, const std::string& name) const {
@@ -742,7 +758,7 @@ void Starter::begin_cancelling(GuestId guest, PendingStart& pending, std::string
 
 // true: the guest is gone, and refused.
 bool Starter::advance_cancelling(GuestId guest, Cancelling& cancelling, Turn& turn) {
-  if (!cancelling.advance(parts(), turn)) return false;
+  if (!cancelling.advance(parts(guest), turn)) return false;
   conclude(guest, GuestPhase::refused, std::string(cancelling.reason()), turn);
   return true;
 }
@@ -750,7 +766,7 @@ bool Starter::advance_cancelling(GuestId guest, Cancelling& cancelling, Turn& tu
 void Starter::on_cancel_done(const ActDone& done, Turn& turn) {
   const auto found = starts_.find(done.guest);
   auto* step = found == starts_.end() ? nullptr : std::get_if<Cancelling>(&found->second.step);
-  if (step != nullptr) step->on_done(done, parts(), turn);
+  if (step != nullptr) step->on_done(done, parts(done.guest), turn);
 }
 
 void Starter::on_libvirt_disconnected(Instant now) {
@@ -806,6 +822,15 @@ bool Starter::is_draining(GuestId guest) const {
   return cancelling != nullptr && cancelling->drains() && !runs(guests_.find(guest));
 }
 
+std::map<GuestId, Instant> Starter::ended_guests() const {
+  std::map<GuestId, Instant> ended;
+  for (const auto& [guest, pending] : starts_)
+    if (const auto* cancelling = std::get_if<Cancelling>(&pending.step);
+        cancelling != nullptr && cancelling->drains() && pending.progress.may_have_run())
+      ended[guest] = cancelling->ended();
+  return ended;
+}
+
 Instant Starter::listing_deadline() const {
   auto next = Instant::never();
   for (const auto& [guest, pending] : starts_)
@@ -817,7 +842,7 @@ Instant Starter::listing_deadline() const {
 
 // libvirt's answers are inputs, and need no deadline.
 Instant Starter::next_deadline() const {
-  auto next = Instant::never();
+  auto next = announcements_.next_deadline();
   for (const auto& [guest, pending] : starts_) {
     if (const auto* cancelling = std::get_if<Cancelling>(&pending.step)) {
       next = std::min(next, cancelling->next_deadline(guests_.connected()));
@@ -839,12 +864,16 @@ Instant Starter::next_deadline() const {
 void Starter::add_problems(std::vector<Problem>& list, Instant now) const {
   add_start_problems(board_, evidence_, list);
   lost_changes_.add_problems(list);
-  // An arrival is not ended without libvirt, which alone knows whether the guest has run here.
-  for (const auto& own : table_.entries())
-    if (const auto* cancelling = step_of<Cancelling>(own.guest);
-        cancelling != nullptr && !cancelling->drains() &&
-        now - cancelling->since() >= kCancelEndsWithin && own.phase == GuestPhase::claimed_incoming)
+  for (const auto& own : table_.entries()) {
+    const auto* cancelling = step_of<Cancelling>(own.guest);
+    if (cancelling == nullptr) continue;
+    if (cancelling->drains() && starts_.at(own.guest).progress.may_have_run())
+      late_writes_.add_pending_write(own, list);
+    // An arrival is not ended without libvirt, which alone knows whether the guest has run here.
+    if (!cancelling->drains() && now - cancelling->since() >= kCancelEndsWithin &&
+        own.phase == GuestPhase::claimed_incoming)
       list.push_back({"migration-stuck/arrival"_problem, about_guest(own.name)});
+  }
 }
 
 }  // namespace wardom::core

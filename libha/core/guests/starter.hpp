@@ -26,6 +26,7 @@
 #include <vector>
 
 #include "libha/core/detect/evidence.hpp"
+#include "libha/core/guests/announcement_gate.hpp"
 #include "libha/core/guests/arrival_hooks.hpp"
 #include "libha/core/guests/claim_checker.hpp"
 #include "libha/core/guests/claim_requests.hpp"
@@ -99,6 +100,8 @@ class Starter {
   bool awaits_image_lock(GuestId guest) const { return step_of<Locked>(guest) != nullptr; }
   // Its QEMU is gone, and its refusal only waits for writes in flight.
   bool is_draining(GuestId guest) const;
+  // As Member::ended_guests().
+  std::map<GuestId, Instant> ended_guests() const;
   // Then no start goes by it until a person has stopped the guest.
   bool has_outdated_record(GuestId guest) const;
   const LostChanges& lost_changes() const { return lost_changes_; }
@@ -161,6 +164,7 @@ class Starter {
     // Another domain may have claimed the guest at the same time. Each reads the other's tables
     // after its own write, so at least one sees the other (decision 0070).
     bool unconfirmed{false};
+    StartProgress progress{};
   };
 
   template <class State>
@@ -202,7 +206,9 @@ class Starter {
   void refuse(GuestId guest, PendingStart& pending, const std::string& reason, Turn& turn);
   void begin_cancelling(GuestId guest, PendingStart& pending, std::string reason, Turn& turn,
                         bool is_gone = false);
-  Cancelling::Parts parts() { return {table_, guests_, late_writes_, writer_}; }
+  Cancelling::Parts parts(GuestId guest) {
+    return {table_, guests_, late_writes_, writer_, starts_.at(guest).progress};
+  }
   bool advance_cancelling(GuestId guest, Cancelling& cancelling, Turn& turn);
   void withdraw_protection(GuestId guest, const std::string& reason, Turn& turn);
   void conclude(GuestId guest, GuestPhase phase, const std::string& reason, Turn& turn);
@@ -218,6 +224,7 @@ class Starter {
   const LockReleaseGate& gate_;
   IncomingCopies& copies_;
   Replicator& replicator_;
+  AnnouncementGate announcements_{evidence_, board_};
   const ClaimChecker checker_;
   const LostChanges lost_changes_;
   ClaimWriter writer_;

@@ -15,9 +15,6 @@ namespace {
 constexpr Duration kLateShutdown = std::chrono::minutes{30};
 // libvirt needs up to 40 s to end a QEMU that waits for its disks.
 constexpr Duration kLateKill = std::chrono::seconds{45};
-constexpr Duration kAwaitedStoreInterval = std::chrono::seconds{1};
-// For a store that cannot even be looked up. One that is silent is known to be within 30 s.
-constexpr Duration kStoreProbeTimeout = std::chrono::seconds{45};
 
 // It does not run here any more, and a stop would kill it at its destination.
 bool has_left_by_post_copy(const GuestEntry& own, const GuestSeen* seen) {
@@ -197,36 +194,20 @@ bool Stopper::advance(GuestId guest, StopSequence& sequence, bool isolated, Turn
       step->asked = order_act(Act::kill, *table_.find(guest), turn).ticket;
   }
   auto* step = std::get_if<Draining>(&sequence.step);
-  if (step != nullptr && awaits_probes(guest, plan, *step, now)) return false;
-  if (step != nullptr && !plan.keeps && late_writes_.awaited_store(guest) != nullptr) {
-    // The store may answer at any time before the next check.
-    plan.writes_late = true;
-    step->drain = {now + kAwaitedStoreInterval};
+  if (step == nullptr ||
+      (!plan.keeps && late_writes_.awaits_stores(guest, step->drain, plan.writes_late, now)))
     return false;
-  }
-  return step != nullptr && !recorder_.awaits_definition(guest) &&
+  return !recorder_.awaits_definition(guest) &&
          late_writes_.drained(step->drain, plan.writes_late, now) &&
          finish(guest, plan, step->how, turn);
-}
-
-bool Stopper::awaits_probes(GuestId guest, StopPlan& plan, Draining& step, Instant now) const {
-  if (!step.unprobed_since) return false;
-  if (!plan.keeps && !late_writes_.stores_answered(guest, *step.unprobed_since)) {
-    step.drain.next = *step.unprobed_since + kStoreProbeTimeout;
-    if (guests_.store_wait(guest) == nullptr && now < step.drain.next) return true;
-    plan.writes_late = true;
-    step.drain = {now};
-  }
-  step.unprobed_since.reset();
-  return false;
 }
 
 std::map<GuestId, Instant> Stopper::ended_guests() const {
   std::map<GuestId, Instant> ended;
   for (const auto& [guest, sequence] : sequences_)
     if (const auto* step = std::get_if<Draining>(&sequence.step);
-        step != nullptr && step->unprobed_since)
-      ended[guest] = *step->unprobed_since;
+        step != nullptr && !sequence.plan.keeps)
+      ended[guest] = step->drain.ended;
   return ended;
 }
 
@@ -446,13 +427,8 @@ void Stopper::add_problems(std::vector<Problem>& list) const {
     const auto* own = table_.find(guest);
     if (own != nullptr && guests_.connected() && std::holds_alternative<Killing>(sequence.step))
       list.push_back({"guest-not-ended"_problem, about_guest(own->name)});
-    const auto* wait = late_writes_.awaited_store(guest);
-    if (own != nullptr && wait != nullptr && !sequence.plan.keeps && is_draining(guest))
-      list.push_back({wait->writes == DiskWait::Writes::queued
-                          ? "guest-write-pending/queued"_problem
-                          : "guest-write-pending"_problem,
-                      about_guest(own->name),
-                      {{"store", wait->store}}});
+    if (own != nullptr && !sequence.plan.keeps && is_draining(guest))
+      late_writes_.add_pending_write(*own, list);
   }
 }
 

@@ -121,7 +121,6 @@ class Stopper {
   struct Draining {
     std::string how;
     WriteDrain drain;
-    std::optional<Instant> unprobed_since{drain.gone};  // none: the state of its stores is known
   };
   struct StopSequence {
     StopPlan plan;
@@ -152,7 +151,6 @@ class Stopper {
   void resume_called_off_stop(const GuestSeen& seen, Instant now);
   const char* why_spared(const GuestEntry& own, const StopSequence& sequence) const;
   void shut_down(GuestId guest, StopSequence& sequence, ShuttingDown& step, Turn& turn);
-  bool awaits_probes(GuestId guest, StopPlan& plan, Draining& step, Instant now) const;
   bool finish(GuestId guest, const StopPlan& plan, const std::string& how, Turn& turn);
 
   const Timing& timing_;

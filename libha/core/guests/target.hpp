@@ -94,7 +94,11 @@ class Target {
   void on_images(const ImagesCreated& created, Turn& turn) { starter_.on_images(created, turn); }
   void on_owners(const OwnersRead& read, Turn& turn) { starter_.on_owners(read, turn); }
   std::vector<const GuestEntry*> unconfirmed_claims() const { return starter_.unconfirmed(); }
-  std::map<GuestId, Instant> ended_guests() const { return stopper_.ended_guests(); }
+  std::map<GuestId, Instant> ended_guests() const {
+    auto ended = stopper_.ended_guests();
+    ended.merge(starter_.ended_guests());
+    return ended;
+  }
 
   // From wardom-drbd.
   void on_resources(const ResourcesSeen& seen) { replicator_.on_seen(seen); }

@@ -40,6 +40,7 @@
 #include "libha/core/member/volume_poller.hpp"
 #include "libha/core/model/host_note.hpp"
 #include "libha/core/model/replicas.hpp"
+#include "libha/core/model/unrecorded.hpp"
 
 namespace wardom::core {
 
@@ -292,6 +293,7 @@ Beat Member::make_beat(Instant now) const {
   beat.ring = announced_ring(evidence_, quorum_, now);
   beat.cleared = quorum_.cleared();
   beat.device_digest = quorum_.device_digest();
+  beat.announcements = digest_of(board_.unrecorded_stamps());
   beat.lying_bmc = bmcs_->unrecorded_liar(beats_->beats_sent());
   if (beat.level >= kSecondLevel) beat.bmcs = bmcs_->announcement(beats_->beats_sent());
   return beat;

@@ -197,7 +197,8 @@ class Member {
   const HostTable& own_table() const;
   // Stored claims that wait for OwnersRead.
   std::vector<const GuestEntry*> unconfirmed_claims() const;
-  // The guests whose yield waits for a probe of their stores, each with when its QEMU was gone.
+  // The guests that may have run here and are being given up, each with when its QEMU was gone.
+  // Their yield or refusal waits for a probe of their stores.
   std::map<GuestId, Instant> ended_guests() const;
   // Those of its definitions that are not on the volume yet.
   std::vector<UnrecordedDefinition> unrecorded_definitions() const;

@@ -182,6 +182,7 @@ struct GuestSeen {
   bool paused_by_libvirt{false};  // for a migration, or since libvirt could not resume it
   bool asleep{false};             // paused, since it has suspended itself to RAM
   bool out_of_space{false};       // paused by an error, which is that its storage is full
+  bool paused_by_user{false};     // so it is past its start-up
 };
 // The guest's post-copy job waits for the target with nothing sent, or has switched and sent more.
 struct PostCopyAdvanced {
@@ -232,7 +233,7 @@ struct ActDone {
   bool ok{false};
   bool settled{true};
   Running running{Running::unknown};
-  Stopped stopped{Stopped::none};  // after migrate and abort_migration
+  Stopped stopped{Stopped::none};  // after migrate, abort_migration and abort_start
   std::string error;
   bool image_locked{false};  // a start has failed, since somebody holds the lock of an image
   bool not_converging{false};  // a pre-copy job was ended by its steering

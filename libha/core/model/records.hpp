@@ -187,6 +187,7 @@ struct Beat {
   WallTime sent;                     // by its sender's wall clock; from format level 3 on
   BeatWord word;                     // to this host; sent ones are made for each addressee
   OutageRecord outage{};
+  std::uint64_t announcements{0};    // digest of its unrecorded definitions; 0: none; level 4
   bool lacks_volume() const { return outage.heartbeats_late || request != 0; }
   friend bool operator==(const Beat&, const Beat&) = default;
 };

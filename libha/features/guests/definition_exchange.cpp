@@ -109,14 +109,14 @@ void DefinitionExchange::store(const core::UnrecordedDefinition& told) {
 }
 
 bool DefinitionExchange::keep(const core::UnrecordedDefinition& told) {
-  const auto age = [](const core::UnrecordedDefinition& one) {
-    return std::tie(one.generation, one.defined_at);
-  };
-  const auto known = kept_.find(told.definition.guest);
-  if (known != kept_.end() && age(told) == age(known->second.told)) known->second.heard_at = now_;
-  if (known == kept_.end() ? kept_.size() >= kMaxKeptDefinitions
-                           : age(told) <= age(known->second.told))
+  if (const auto known = kept_.find(told.definition.guest); known != kept_.end()) {
+    const auto heard = core::stamp_of(told);
+    const auto kept = core::stamp_of(known->second.told);
+    if (heard == kept) known->second.heard_at = now_;
+    if (!core::is_older(kept, heard)) return false;
+  } else if (kept_.size() >= kMaxKeptDefinitions) {
     return false;
+  }
   core_.tell(told);
   kept_[told.definition.guest] = {told, now_};
   return true;

@@ -106,7 +106,8 @@ void PacemakerRequests::check(Ticket ticket) {
     // The file knows nothing of snapshots and block jobs since the last start.
     subject.xml = libvirt::follow_record(start.entry.xml, view->newest_xml(),
                                          need::names(subject.recorded, need::kNamedDisk));
-    start.followed_xml = view->newest_xml();
+    if (!view->unrecorded_xml.empty() || view->recorded_on == view->last_held_on)
+      start.followed_xml = view->newest_xml();
   }
   std::erase_if(subject.recorded,
                 [](const auto& one) { return one.starts_with(need::kNamedDisk); });

@@ -14,7 +14,7 @@ TEST_CASE("the_pause_of_a_panic_does_not_hide_it") {
   const auto pause = [&](const GuestId& one) {
     return table.on_event(one, VIR_DOMAIN_EVENT_SUSPENDED, VIR_DOMAIN_EVENT_SUSPENDED_PAUSED);
   };
-  const StateAndCause paused{port::RunState::paused};
+  const StateAndCause paused{.state = port::RunState::paused, .paused_by_user = true};
   table.on_event(guest, VIR_DOMAIN_EVENT_CRASHED, VIR_DOMAIN_EVENT_CRASHED_PANICKED);
   table.on_event(guest, VIR_DOMAIN_EVENT_DEFINED, VIR_DOMAIN_EVENT_DEFINED_UPDATED);
   CHECK_FALSE(pause(guest));

@@ -50,10 +50,12 @@ TEST_CASE("a_beat_tells_of_an_outage_from_level_4_on") {
   auto beat = samples::beat();
   beat.outage = {true, false, true, MemberSet{5}, 6, Instant{Duration{7}}, {8, 9, MemberSet{10}}};
   beat.word.echo = Instant{Duration{11}};
+  beat.announcements = 13;
   beat.level = beat.speaks.newest = Level{GENERATE(std::uint8_t{3}, std::uint8_t{4})};
   const auto back = decode_beat(key(1), encode_beat(key(1), beat), kTo, beat.link).value();
   CHECK(back.outage == (beat.level == Level{4} ? beat.outage : OutageRecord{}));
   CHECK(back.word.echo == (beat.level == Level{4} ? beat.word.echo : Instant{}));
+  CHECK(back.announcements == (beat.level == Level{4} ? 13 : 0));
 }
 
 TEST_CASE("a_beat_has_grants_and_its_time_from_level_3_on") {

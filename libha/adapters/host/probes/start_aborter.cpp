@@ -35,6 +35,7 @@ void StartAborter::abort_start(Ticket ticket, GuestId guest, std::string name) {
       done.running = core::Running::no;
     else
       done.error = aborted.error().message;
+    if (done.ok && aborted.value()) done.stopped = core::Stopped::by_admin;
     const std::lock_guard lock(shared->mutex);
     if (shared->done) shared->done(std::move(done));
   }).detach();

@@ -76,6 +76,10 @@ void StallWatch::recall(const std::vector<GuestEntry>& guests) {
 }
 
 void StallWatch::poll(const core::Member& member, Instant now) {
+  if (auto ended = member.ended_guests(); ended != ended_) {
+    ended_ = std::move(ended);
+    revision_ = 0;
+  }
   follow_ends(member, now);
   choose_guests(member, now);
   if (has_arrived(search_)) take(search_.get(), now);
@@ -93,8 +97,7 @@ void StallWatch::poll(const core::Member& member, Instant now) {
     return listed;
   };
   const bool late = heartbeats_are_late(member, now);
-  const auto ended = member.ended_guests();
-  auto awaited = ended;
+  auto awaited = ended_;
   for (const auto& one : undrained_)
     if (one.second <= now) awaited.insert(one);
   for (auto& [name, monitor] : monitors_) {
@@ -109,7 +112,7 @@ void StallWatch::poll(const core::Member& member, Instant now) {
   });
 
   auto found = find_waits(member, connections, now);
-  for (const auto& [guest, since] : ended)
+  for (const auto& [guest, since] : ended_)
     if (parting_.contains(guest) && has_answered(guest, since) && !found.guests.contains(guest))
       found.answered[guest] = since;
   const bool any = !found.guests.empty();
@@ -120,6 +123,14 @@ void StallWatch::poll(const core::Member& member, Instant now) {
   waiting_ = std::move(found);
   reported_ = now;
   report_(waiting_);
+}
+
+bool StallWatch::owes_probe(const core::Member& member) const {
+  return std::ranges::any_of(member.ended_guests(), [&](const auto& one) {
+    const auto answered = waiting_.answered.find(one.first);
+    return waiting_.find(one.first) == nullptr &&
+           (answered == waiting_.answered.end() || answered->second != one.second);
+  });
 }
 
 bool StallWatch::has_answered(GuestId guest, Instant since) const {
@@ -157,13 +168,14 @@ void StallWatch::choose_guests(const core::Member& member, Instant now) {
   held_.clear();
   parting_.clear();
   for (const auto& own : member.own_table().guests) {
+    const bool parting = own.parting || ended_.contains(own.guest);
     if (!core::is_active(own.phase) ||
-        (own.wanted != Wanted::running && !own.parting && !undrained_.contains(own.guest) &&
+        (own.wanted != Wanted::running && !parting && !undrained_.contains(own.guest) &&
          !core::runs(member.seen_here(own.guest))))
       continue;
     xml[own.guest] = own.xml;
     held_.insert(own.guest);
-    if (own.parting) parting_.insert(own.guest);
+    if (parting) parting_.insert(own.guest);
   }
   std::vector<std::string> stalled;  // needs
   for (const auto& [name, monitor] : monitors_)

@@ -34,6 +34,8 @@ class StallWatch {
   void poll(const core::Member& member, Instant now);
 
   [[nodiscard]] const core::DisksWaiting& waiting() const { return waiting_; }
+  // The core waits to hear whether the stores of a guest that has ended answer.
+  [[nodiscard]] bool owes_probe(const core::Member& member) const;
   // For HostTable::missing: the needs whose stores do not answer.
   [[nodiscard]] std::set<std::string> lost_needs(Instant now) const;
   // For HostTable::offers: need::kReaches.
@@ -61,7 +63,8 @@ class StallWatch {
   std::map<GuestId, std::string> xml_;  // of all guests whose stores are watched
   std::set<GuestId> asked_;             // other hosts' guests that wait there
   std::set<GuestId> held_;              // by this host
-  std::set<GuestId> parting_;           // own guests that are being stopped
+  std::set<GuestId> parting_;           // own guests that are being stopped or given up
+  std::map<GuestId, Instant> ended_;    // Member::ended_guests()
   std::set<GuestId> incomplete_;        // as in GuestStores
   std::set<GuestId> without_probe_;     // likewise
   std::set<GuestId> searched_;          // their stores have monitors

@@ -1,6 +1,8 @@
 #include "libha/core/guests/starter.hpp"
 
 #include "core/guests/guests_rig.hpp"
+#include "libha/core/base/local_formats.hpp"
+#include "libha/core/model/unrecorded.hpp"
 
 namespace wardom::core::sample {
 
@@ -23,6 +25,55 @@ TEST_CASE_METHOD(GuestsRig, "guest_starts_after_claim_later_reads_and_listing", 
   starter.on_start_done(finish(Act::start, Running::yes), turn);
   CHECK(entry().phase == GuestPhase::holding);
   CHECK(starter.empty());
+}
+
+TEST_CASE_METHOD(GuestsRig, "called_off_start_waits_for_its_store_if_it_may_have_run",
+                 "[starter]") {
+  load();
+  claim_yielded_guest();
+  check_claims();
+  starter.on_start_listed(grant_listing(), turn);
+  finish(Act::start, Running::unknown);  // libvirt never answers
+  guests.on_disks({{{kWeb, {"filer", seconds{5}, DiskWait::Writes::queued}}}});
+  starter.cancel(kWeb, "Pacemaker has it stopped", turn);
+  const auto kill = finish(Act::kill, Running::no);
+  const auto abort = [&](Stopped stopped) {
+    pass(starter.next_deadline() - now());
+    starter.tick(turn);
+    auto done = finish(Act::abort_start, Running::no);
+    done.stopped = stopped;
+    starter.on_cancel_done(done, turn);
+  };
+  const auto is_refused_in_time = [&] {
+    for (const auto end = now() + 3 * ready.late_writes; now() < end; pass(seconds{1}))
+      starter.tick(turn);
+    return entry().phase == GuestPhase::refused;
+  };
+
+  bool waits = true;
+  SECTION("libvirt kills it") { starter.on_cancel_done(kill, turn); }
+  SECTION("the abort kills it") { abort(Stopped::by_admin); }
+  SECTION("it was seen to run") {
+    starter.on_guest(seen_as(Running::yes, Stopped::none, 1));
+    abort(Stopped::none);
+  }
+  SECTION("libvirt has only prepared it") {
+    starter.on_hook({kWeb, HookOp::prepare}, now());
+    waits = GENERATE(false, true);
+    if (waits) starter.on_hook({kWeb, HookOp::start}, now());
+    starter.on_cancel_done(kill, turn);
+  }
+  SECTION("no QEMU was spawned") {
+    abort(Stopped::none);
+    waits = false;
+  }
+  CHECK(starter.ended_guests().contains(kWeb) == waits);
+  CHECK(is_refused_in_time() != waits);
+  CHECK(std::ranges::any_of(problems_of(starter, now()), [](const auto& problem) {
+          return problem.id == "guest-write-pending";
+        }) == waits);
+  guests.on_disks({});
+  CHECK(is_refused_in_time());
 }
 
 TEST_CASE_METHOD(GuestsRig, "rival_claim_ends_in_a_refusal_without_a_start", "[starter]") {
@@ -56,21 +107,100 @@ TEST_CASE_METHOD(GuestsRig, "claim_waits_for_the_definition_that_the_decider_kne
   CHECK(entry().xml == "<newest/>");
 }
 
-TEST_CASE_METHOD(GuestsRig, "pacemakers_xml_must_follow_the_announced_definition", "[starter]") {
-  const bool follows = GENERATE(false, true);
+TEST_CASE_METHOD(GuestsRig, "claim_waits_for_announcements_that_beats_show", "[starter]") {
   stored[kPeer].guests = {entry_in(GuestPhase::yielded)};
   const auto& record = stored[kPeer].guests[0];
-  decision.assignments = {assigned(Cause::start)};
+  UnrecordedDefinition told{kPeer, record.holder.number, record.generation, at(70),
+                            GuestDefinition{kWeb, "g1", "<newest/>"}};
+  const auto tick_after_beat = [&] {
+    sequence = sequence.next();
+    auto heard = beat(kThird, Link::mgmt, sequence.value);
+    heard.announcements = digest_of({stamp_of(told)});
+    evidence.on_beat(heard, now());
+    starter.tick(turn);
+  };
+  decision.assignments = {assigned(GENERATE(Cause::yielded, Cause::protect))};
   load();
-  board.on_unrecorded(
-      {kPeer, record.holder.number, record.generation, at(60), {kWeb, "g1", "<new/>"}});
+  if (GENERATE(false, true))
+    board.on_unrecorded({kPeer, told.boot, told.generation, at(60), {kWeb, "g1", "<older/>"}});
+  tick_after_beat();
+  REQUIRE(table.find(kWeb) == nullptr);
+  CHECK(starter.next_deadline() == now() + kAnnouncementTimeout);
+
+  const auto warnings = [&] {
+    return std::ranges::count(orders.notes, Severity::warning, &Note::severity);
+  };
+  SECTION("they arrive") {
+    board.on_unrecorded(told);
+    tick_after_beat();
+    CHECK(warnings() == 0);
+    if (decision.assignments[0].cause == Cause::yielded) CHECK(entry().xml == "<newest/>");
+  }
+  SECTION("they do not, and neither a withdrawal nor a change renews the wait") {
+    pass(kAnnouncementTimeout / 2);
+    decision.assignments[0].generation = Generation{5};
+    told.defined_at = at(80);
+    read();
+    tick_after_beat();
+    CHECK(table.find(kWeb) == nullptr);
+    pass(kAnnouncementTimeout / 2);
+    tick_after_beat();
+    CHECK(warnings() == 1);
+  }
+  CHECK(table.find(kWeb) != nullptr);
+  CHECK(starter.next_deadline() == Instant::never());
+}
+
+TEST_CASE_METHOD(GuestsRig, "host_whose_records_lag_holds_no_claim_up", "[starter]") {
+  auto& record = stored[kPeer].guests.emplace_back(held_entry());
+  const UnrecordedDefinition told{kPeer, 5, record.generation, at(70), {kWeb, "g1", "<new/>"}};
+  load();
+  board.on_unrecorded(told);
+  auto heard = beat(kThird, Link::mgmt, 1);
+  heard.announcements = digest_of({stamp_of(told)});
+  evidence.on_beat(heard, now());
+  starter.tick(turn);
+  record.defined_at = told.defined_at;
+  read();
+  starter.tick(turn);
+  REQUIRE(board.unrecorded_stamps().empty());
+  CHECK(starter.next_deadline() == Instant::never());
+}
+
+TEST_CASE_METHOD(GuestsRig, "start_that_another_has_won_is_held_once_a_user_pauses", "[starter]") {
+  load();
+  claim_yielded_guest();
+  check_claims();
+  starter.on_start_listed(grant_listing(), turn);
+  auto lost = finish(Act::start, Running::paused);
+  lost.ok = false;
+  starter.on_start_done(lost, turn);
+  auto paused = seen_as(Running::paused);
+  paused.paused_by_user = GENERATE(false, true);
+  guests.on_guest(paused, now());
+  pass(kActRetryPause);
+  starter.tick(turn);
+  CHECK((entry().phase == GuestPhase::holding) == paused.paused_by_user);
+}
+
+TEST_CASE_METHOD(GuestsRig, "pacemakers_xml_must_follow_the_newest_definition", "[starter]") {
+  const bool follows = GENERATE(false, true);
+  const auto record = entry_in(GuestPhase::yielded);
+  stored[kPeer].guests = {record};
+  decision.assignments = {assigned(Cause::start)};
+  if (GENERATE(false, true))
+    stored[kPeer].guests[0].xml = "<new/>";
+  else
+    board.on_unrecorded(
+        {kPeer, record.holder.number, record.generation, at(60), {kWeb, "g1", "<new/>"}});
+  load();
   requests.add_start({kRequest, record, std::chrono::minutes{1}, follows ? "<new/>" : record.xml},
                      now());
   starter.tick(turn);
   starter.on_start_listed(grant_listing(), turn);
   check_claims();
   CHECK(orders.list_starts.empty() == !follows);
-  if (!follows) CHECK(mentions(take_reply().text, "a newer definition"));
+  if (!follows) CHECK(take_reply().exit_code == kNotYet);
 }
 
 TEST_CASE_METHOD(GuestsRig, "guests_start_by_priority_one_at_a_time", "[starter]") {
