@@ -368,11 +368,22 @@ bool Domain::source_holds(const GuestEntry& incoming) {
 
 // Of a migration from another domain that is over. It would keep its guest from that host.
 std::string Domain::left_over_copy() {
+  // As its guest does, the copy then waits for a person's word.
+  const auto source_unproved = [&](const IncomingCopy& copy) {
+    const auto& source = *hosts[copy.from.value - 1u];
+    const auto* table = table_of(source);
+    return lock_unproved(source.domain) ||
+           (table != nullptr && std::ranges::any_of(table->guests, [&](const GuestEntry& entry) {
+              return entry.guest == copy.guest && core::is_active(entry.phase) &&
+                     entry.holder != source.incarnation && !leased(source.id, entry.holder) &&
+                     !verdict_seen(source.id, entry.holder);
+            }));
+  };
   for (const auto& host : hosts) {
     const auto* table = host->powered && host->joined ? table_of(*host) : nullptr;
     if (table == nullptr || lock_unproved(host->domain)) continue;
     for (const auto& copy : table->incoming)
-      if (copy.is_open() && !lock_unproved(hosts[copy.from.value - 1u]->domain))
+      if (copy.is_open() && !source_unproved(copy))
         return "host " + std::to_string(host->id.value) + " still has a copy of " +
                truth(copy.guest)->name;
   }

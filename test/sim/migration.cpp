@@ -272,6 +272,7 @@ void Hands::migrate(Ticket ticket, GuestId guest, HostId to, const core::Migrati
     h.sending.at(guest).stopped = Qemu{arrival->second.version, number};
     h.qemus.erase(guest);
     ++d.marks["guest arrived whole"];
+    d.no_silence.on_migrated(guest);
     d.trace("guest " + d.truth(guest)->name + " has arrived on host " +
             std::to_string(peer.id.value));
     d.on_host(h, d.movers.between(ms(2), ms(60)), told);

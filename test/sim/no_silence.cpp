@@ -49,6 +49,9 @@ void NoSilence::note_crash(const GuestTruth& guest) {
   const auto* before = std::exchange(runners_[guest.id], d_.runner(guest.id));
   if (runners_[guest.id] != nullptr) {
     crashed_.erase(guest.id);
+    auto& runner = runners_[guest.id];
+    const auto view = runner->loop ? runner->loop->member().guest_called(guest.name) : std::nullopt;
+    if (view && view->entry.parting && view->entry.wanted == Wanted::stopped) runner = nullptr;
   } else if (before != nullptr && guest.managed && is_informed(*before, 2 * kSampleInterval) &&
              before->loop->member().level() >= kFourthLevel) {
     const auto cause = before->off_by.find(guest.id);

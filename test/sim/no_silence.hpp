@@ -24,6 +24,8 @@ class NoSilence {
 
   // Now, and once a second from now on.
   void begin();
+  // It ran until now, though perhaps at no sample.
+  void on_migrated(GuestId guest) { down_since_.erase(guest); }
   // Some guest is down, and not yet for so long that it has been checked.
   [[nodiscard]] bool awaits_check() const;
 
@@ -46,7 +48,7 @@ class NoSilence {
   Domain& d_;
   std::map<HostId, HostTimes> hosts_;
   std::map<GuestId, Time> down_since_;
-  std::map<GuestId, const Host*> runners_;  // at the last sample
+  std::map<GuestId, const Host*> runners_;  // at the last sample, unless they were stopping it
   std::set<GuestId> crashed_;               // under Pacemaker, in sight of their host's wardomd
 };
 

@@ -15,10 +15,11 @@ namespace {
 constexpr Duration kDownCheckInterval = std::chrono::seconds{1};
 
 // A refusal on another host is newer than the guest's record, and does not replace it.
-const Claim& with_refused_start(const GuestFacts& facts, const Claim& newest) {
+const Claim& with_refused_start(const Board& board, const GuestFacts& facts, const Claim& newest) {
   const auto& record = *newest.entry;
-  if (is_active(record.phase) || record.manager != Manager::pacemaker || record.xml.empty() ||
-      record.failures > 0)
+  const bool died_in_stop = record.wanted == Wanted::stopped && holder_is_dead(board, newest);
+  if ((is_active(record.phase) && !died_in_stop) || record.manager != Manager::pacemaker ||
+      record.xml.empty() || record.failures > 0)
     return newest;
   const auto found = std::ranges::find_if(facts.claims, [&](const Claim& claim) {
     return has_failed_under_pacemaker(*claim.entry) && claim.entry->phase == GuestPhase::refused &&
@@ -45,11 +46,17 @@ bool is_being_taken_over(const Board& board, GuestId guest) {
          });
 }
 
-// A guest on DRBD that cannot restart in place is yielded. Only its host had named it until then.
-bool was_yielded_after_failure(const Board& board, GuestId guest) {
-  const auto& entry = *board.guests().at(guest).record()->entry;
-  return is_replicated(entry) && entry.phase == GuestPhase::yielded && entry.failures > 0 &&
-         !entry.hand_over;
+// Only its host had named it until then. Its start follows at once, unless it is on DRBD.
+bool was_yielded_after_failure(const Board& board, const DownGuest& one) {
+  const auto& entry = *board.guests().at(one.guest).record()->entry;
+  return (is_replicated(entry) || one.kind == DownGuest::Kind::unplaced) &&
+         entry.phase == GuestPhase::yielded && entry.failures > 0 && !entry.hand_over;
+}
+
+// That refusal has replaced the record of the boot that lost the guest.
+bool was_refused_in_recovery(const Board& board, GuestId guest) {
+  const auto& entry = *board.guests().at(guest).newest()->entry;
+  return entry.phase == GuestPhase::refused && !entry.recovery.is_zero();
 }
 
 // A host whose lease ends kills its guests long before it can yield them. It is proved dead first,
@@ -81,8 +88,8 @@ bool has_lost_its_target(const Board& board, const GuestEntry& entry,
 
 bool was_down_before(const Board& board, const DownGuest& one, const std::vector<HostView>& hosts) {
   return one.kind == DownGuest::Kind::halted || restarts_elsewhere(board, one.guest) ||
-         was_yielded_after_failure(board, one.guest) || is_being_taken_over(board, one.guest) ||
-         has_outlasted_its_holder(board, one, hosts);
+         was_yielded_after_failure(board, one) || is_being_taken_over(board, one.guest) ||
+         was_refused_in_recovery(board, one.guest) || has_outlasted_its_holder(board, one, hosts);
 }
 
 }  // namespace
@@ -129,7 +136,7 @@ std::vector<DownGuest> DownGuests::all(const std::vector<HostView>& hosts) const
   for (const auto& [guest, facts] : board_.guests()) {
     const auto* newest = facts.newest();
     if (newest == nullptr) continue;
-    newest = &with_refused_start(facts, *newest);
+    newest = &with_refused_start(board_, facts, *newest);
     auto kind = kind_of(*newest, by_id[newest->host]);
     if (!kind && has_lost_its_target(board_, *newest->entry, hosts)) kind = DownGuest::Kind::halted;
     if (kind)
