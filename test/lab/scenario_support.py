@@ -313,7 +313,11 @@ class Cluster:
             self.lab("heal")
         for host in record.hosts:
             if lab_hosts.is_hung(record, host):
-                self.lab("resume", host.name)
+                try:
+                    self.lab("resume", host.name)
+                except AssertionError:  # unless its watchdog has reset it meanwhile
+                    if lab_hosts.is_hung(record, host) and lab_hosts.living(record, host):
+                        raise
             if bmc.mode_of(record, host) != "up":
                 self.lab("bmc", host.name, "up")
         eventually("all service managers answer", self.managers_answer, explain=self.picture)
