@@ -45,6 +45,14 @@ def one_pull(*more: str) -> float:
             host["can_fence_storage"] for host in status()["hosts"]))
         by_host = guests_by_host(lab)
         victim = max(set(by_host) - {status()["decider"]})
+
+        def is_fenceable(guest: str) -> bool:
+            shown = lab.run("exec", "n1", "wardomctl", "guest", "show", guest, "--json")
+            return any(need.startswith("fenceable:") for need in json.loads(shown)["needs"])
+
+        # That is recorded a moment after the protection.
+        wait_until("guests that a fence covers", PULL_LIMIT_S,
+                   lambda: not more or all(map(is_fenceable, by_host[victim])))
         lab.run("pull", victim)
         wait_until(f"recovery of {victim}", PULL_LIMIT_S,
                    lambda: down_times(lab, victim, by_host[victim]), look_s=RECOVERY_LOOK_S)
