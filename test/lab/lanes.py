@@ -41,16 +41,20 @@ MOST_SECOND_TRIES = 3
 ALONE = ("slow_steering.Overloaded", "test_scenarios_full_size.LargeDomain",
          "test_scenarios_waves.Crowd", "test_scenarios_pull.Pull",
          "test_scenarios_power.WholeDomain")
+# A Ceph beside each lab starves them all, so the classes of this module share one lane.
+ONE_LANE = "test_scenarios_ceph"
 BAD = ("failures", "errors", "unexpected successes", "safety violations")
 KINDS = (*BAD, "skipped", "expected failures")
 RAN = re.compile(r"^Ran (\d+) tests? in ", re.MULTILINE)
 ENDED = re.compile(r"^(OK|FAILED)(?: \((.*)\))?$", re.MULTILINE)
 FAILED_TEST = re.compile(r"^(?:FAIL|ERROR): \S+ \(([\w.]+)\)", re.MULTILINE)
 
+Job = tuple[str, list[str]]  # a class and its tests
+
 printing = threading.Lock()
 
 
-def classes(names: list[str], slow: bool) -> list[tuple[str, list[str]]]:
+def classes(names: list[str], slow: bool) -> list[Job]:
     """The chosen tests by their class, the largest class first."""
     found: dict[str, list[str]] = {}
 
@@ -71,7 +75,7 @@ def classes(names: list[str], slow: bool) -> list[tuple[str, list[str]]]:
     return sorted(found.items(), key=lambda one: (-len(one[1]), one[0]))
 
 
-def ci_classes() -> list[tuple[str, list[str]]]:
+def ci_classes() -> list[Job]:
     """In the file's order. Of a class that does not exist, unittest says what is wrong."""
     usual = dict(classes([], slow=False))
     names = [line.partition("#")[0].strip() for line in (HERE / "ci.txt").read_text().splitlines()]
@@ -110,6 +114,16 @@ def run(name: str, tests: list[str]) -> tuple[Counter[str], list[str]]:
     return totals, FAILED_TEST.findall(done.stdout)
 
 
+def queues(chosen: list[Job]) -> list[list[Job]]:
+    """What may run side by side; the classes of one queue run one after the other."""
+    by_key: dict[str, list[Job]] = {}
+    for name, tests in chosen:
+        if name not in ALONE:
+            key = ONE_LANE if is_named(name, [ONE_LANE]) else name
+            by_key.setdefault(key, []).append((name, tests))
+    return list(by_key.values())
+
+
 def try_again(totals: Counter[str], failed: list[str], listed_in: Path) -> None:
     """Replaces the failures in `totals` by those of a second try, if they may have one."""
     names = sorted(set(failed))
@@ -138,7 +152,8 @@ def main() -> int:
     chosen = ci_classes() if arguments.ci else classes(arguments.names, arguments.slow)
     began = time.monotonic()
     with concurrent.futures.ThreadPoolExecutor(max(1, arguments.lanes)) as pool:
-        ended = list(pool.map(lambda job: run(*job), [j for j in chosen if j[0] not in ALONE]))
+        by_queue = pool.map(lambda queue: [run(*job) for job in queue], queues(chosen))
+        ended = [result for results in by_queue for result in results]
     ended += [run(name, tests) for name, tests in chosen if name in ALONE]
     totals = sum((counted for counted, _ in ended), Counter[str]())
     if arguments.second_try:

@@ -72,8 +72,9 @@ class HangBesideAStall(StartCase):
         with store_blocked(self.cluster, "n2"):
             eventually("it is killed", lambda: not self.cluster.truth()["g1"]["running_on"], 60)
             self.await_problem("n2", "guest-write-pending", "g1")
-            time.sleep(20)  # longer than L_late
-            self.assertEqual(self.cluster.truth()["g1"]["running_on"], [])
+            self.before["g1"] = self.cluster.truth()["g1"]
+            self.assertEqual(self.before["g1"]["running_on"], [])
+            self.quiet_watch(20.0)  # longer than L_late
         self.await_on("n3", 90)
 
     def test_a_guest_without_a_qemu_does_not_wait(self) -> None:
