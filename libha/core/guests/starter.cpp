@@ -864,11 +864,11 @@ Instant Starter::next_deadline() const {
 void Starter::add_problems(std::vector<Problem>& list, Instant now) const {
   add_start_problems(board_, evidence_, list);
   lost_changes_.add_problems(list);
+  const auto ended = ended_guests();
   for (const auto& own : table_.entries()) {
     const auto* cancelling = step_of<Cancelling>(own.guest);
     if (cancelling == nullptr) continue;
-    if (cancelling->drains() && starts_.at(own.guest).progress.may_have_run())
-      late_writes_.add_pending_write(own, list);
+    if (ended.contains(own.guest)) late_writes_.add_pending_write(own, list);
     // An arrival is not ended without libvirt, which alone knows whether the guest has run here.
     if (!cancelling->drains() && now - cancelling->since() >= kCancelEndsWithin &&
         own.phase == GuestPhase::claimed_incoming)
