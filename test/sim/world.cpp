@@ -533,6 +533,8 @@ port::GuestState Domain::state_of(const Host& host, GuestId guest) const {
                                                             : port::RunState::absent;
   state.paused_by_user = host.qemus.contains(guest) && operations.is_paused(guest);
   if (state.paused_by_user) state.state = port::RunState::paused;
+  if (host.arrivals.contains(guest) && host.arrivals.at(guest).whole)
+    state.paused_by_user = true;  // libvirt's reason for it
   state.paused_by_libvirt = host.left_paused.contains(guest);
   if (host.halves_running.contains(guest)) state.state = port::RunState::running;
   if (host.arrivals.contains(guest) && host.arrivals.at(guest).ending)

@@ -18,9 +18,13 @@ class StartProgress {
   void on_failed() { is_ordered_ = false; }
   // Of a cold start. libvirt asks for `prepare`, then for `start`, and then spawns the QEMU.
   void on_hook(HookOp op) { furthest_hook_ = std::max(furthest_hook_, op); }
-  // A QEMU that starts up, or receives a guest, is paused too.
+  // An arrival that this daemon sees from its beginning.
+  void expect_arrival() { is_arrival_ = true; }
+  // A QEMU that starts up, or receives a guest, is paused too. Once all of the guest has arrived,
+  // libvirt gives a user's pause as the reason.
   void on_guest(const GuestSeen* seen) {
-    if (PostCopyArrival::has_switched(seen) || (runs(seen) && seen->paused_by_user)) assume_run();
+    const bool was_paused = runs(seen) && seen->paused_by_user && !is_arrival_;
+    if (PostCopyArrival::has_switched(seen) || was_paused) assume_run();
   }
   void assume_run() { has_run_ = true; }
 
@@ -30,6 +34,7 @@ class StartProgress {
   }
 
  private:
+  bool is_arrival_{false};
   bool is_ordered_{false};
   HookOp furthest_hook_{};
   bool has_run_{false};

@@ -170,6 +170,7 @@ void Starter::write_claim(const Assignment& assignment, GuestEntry claim, Turn& 
   announcements_.warn_of_missed(assignment, turn);
   if (!writer_.write(assignment, std::move(claim), turn)) return;
   auto& pending = starts_[assignment.guest] = {assignment, Claiming{table_.revision()}};
+  if (assignment.cause == Cause::migrate) pending.progress.expect_arrival();
   pending.unconfirmed = other_domains_ && !(was_held && table_.find(assignment.guest)->renews);
 }
 

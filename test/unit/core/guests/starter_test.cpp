@@ -317,6 +317,19 @@ TEST_CASE_METHOD(IncomingRig, "cancelled_arrival_is_a_problem_until_libvirt_ends
   CHECK_FALSE(is_named());
 }
 
+TEST_CASE_METHOD(IncomingRig, "cancelled_arrival_waits_for_its_store_only_if_it_has_run",
+                 "[starter]") {
+  const bool has_run = GENERATE(false, true);
+  if (has_run) starter.on_guest(seen_as(Running::yes));
+  auto whole = seen_as(Running::paused);
+  whole.paused_by_user = true;
+  starter.on_guest(whole);
+  starter.cancel(kWeb, "its source has given it up", turn);
+  starter.tick(turn);
+  starter.on_cancel_done(finish(Act::kill, Running::no), turn);
+  CHECK(starter.ended_guests().contains(kWeb) == has_run);
+}
+
 TEST_CASE_METHOD(IncomingRig, "incoming_guest_may_take_any_time_between_prepare_and_start",
                  "[starter]") {
   for (const auto op : {HookOp::prepare, HookOp::start})
