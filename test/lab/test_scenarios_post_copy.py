@@ -13,9 +13,11 @@ import subprocess
 import unittest
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 
 from migration_support import post_copy_faults
 from scenario_support import ScenarioCase, eventually, slow, views
+from test_scenarios_stall import store_blocked
 
 LIMIT_S = 120.0
 SLOW_START_S = 35  # longer than a job may send before its switch
@@ -111,6 +113,15 @@ class PostCopy(ScenarioCase):
     def test_source_dies(self) -> None:
         self.during_post_copy(lambda: self.cluster.lab("cut", self.source))
         self.assert_started_cold(self.target, self.third)
+
+    @slow
+    def test_source_dies_and_target_loses_the_store(self) -> None:
+        with ExitStack() as faults:
+            def strike() -> None:
+                self.cluster.lab("cut", self.source)
+                faults.enter_context(store_blocked(self.cluster, self.target))
+            self.during_post_copy(strike)
+            self.assert_started_cold(self.third)
 
     @slow
     def test_target_dies(self) -> None:

@@ -73,11 +73,14 @@ void GuestStore::publish() {
     const auto& member = host->loop->member();
     core::HostOffers offers;
     core::HostMisses misses;
+    const auto misses_store = [&](HostId other) {
+      return other != kNoHost && other != host->id && !member.missing(other).empty();
+    };
     if (waited(*host) >= kStallAfter / 2)
       misses.names = {kStoreNeed};
     else
       for (const auto& view : member.guests())
-        if (view.owner != kNoHost && view.owner != host->id && !member.missing(view.owner).empty())
+        if (misses_store(view.owner) || misses_store(view.arrives_on))
           offers.names.push_back(need::make(need::kReaches, to_uuid(view.entry.guest)));
     std::ranges::sort(offers.names);
     d_.to_daemon(*host, us(50), core::Input{std::move(offers)});

@@ -188,8 +188,11 @@ void StallWatch::choose_guests(const core::Member& member, Instant now) {
                           [&](HostId host) { return !member.missing(host).empty(); }))
     for (const auto& view : member.guests()) {
       const auto& entry = view.entry;
-      const bool asked = view.owner != kNoHost && view.owner != member.evidence().self() &&
-                         need::misses_storage(entry.needs, member.missing(view.owner));
+      const auto misses_its_store = [&](HostId host) {
+        return host != kNoHost && host != member.evidence().self() &&
+               need::misses_storage(entry.needs, member.missing(host));
+      };
+      const bool asked = misses_its_store(view.owner) || misses_its_store(view.arrives_on);
       if (asked) asked_.insert(entry.guest);
       const bool may_come = entry.wanted == Wanted::running && lone.contains(view.owner);
       if (may_come) of_lone_hosts_[view.owner].insert(entry.guest);
