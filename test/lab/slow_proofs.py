@@ -93,7 +93,8 @@ class SwappedBmcs(ScenarioCase):
 
 
 class UnverifiedBmc(ScenarioCase):
-    up_words = ("--hosts", "3", "--guests", "3", "--profile", "default")
+    # The power-off must come before the watchdog's reset at 9 s, after which a boot is the proof.
+    up_words = ("--hosts", "3", "--guests", "3", "--profile", "default", "--power-off-after", "3")
 
     def test_a_bmc_without_guid_proves_a_hung_host(self):
         victim = self.cluster.others(self.await_decider())[-1]

@@ -162,6 +162,8 @@ class PreCopyFaultsOnFiles(test_scenarios_migration_faults.PreCopyFaults):
 @slow
 class PostCopyOnFiles(test_scenarios_post_copy.PostCopy):
     up_words = (*test_scenarios_post_copy.PostCopy.up_words, *FILES)
+    # Its fault blocks the NBD server, which these disks do not use.
+    test_source_dies_and_target_loses_the_store = None
 
 
 if __name__ == "__main__":

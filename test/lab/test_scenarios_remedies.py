@@ -32,6 +32,10 @@ class RemedyCase(ScenarioCase):
                           lambda: self.shown(asked, wanted, *values), LIMIT_S,
                           self.cluster.picture)[0]
 
+    def await_command(self, asked, wanted):
+        eventually(f"{wanted} has a command on {asked}", lambda: any(
+            one["commands"] for one in self.shown(asked, wanted) or []), 30.0, self.cluster.picture)
+
     def await_ended(self, asked, wanted):
         eventually(f"{wanted} has ended on {asked}", lambda: self.shown(asked, wanted) == [],
                    LIMIT_S, self.cluster.picture)
@@ -105,6 +109,8 @@ class Services(RemedyCase, AdminCase):
 
     def test_the_keeper_is_stopped(self):
         self.stop("keeper")
+        # Only its next attempt to connect tells wardomd a stopped keeper from one that restarts.
+        self.await_command("n2", "volume-unusable")
         self.follow("n2", "volume-unusable", "wardom-keeper")
 
     def test_the_collector_is_stopped(self):
@@ -115,8 +121,7 @@ class Services(RemedyCase, AdminCase):
         self.cluster.must("n2", "sh", "-c", f"printf '[placement]\\ntolerate = 1\\n' >>{TOML}; "
                           "systemctl restart wardomd")
         # Until the new wardomd knows that no push is under way, the remedy is to ask again.
-        eventually("it has a command", lambda: any(
-            one["commands"] for one in self.shown("n2", "config-differs") or []), 30.0)
+        self.await_command("n2", "config-differs")
         self.follow("n2", "config-differs")
 
     def test_the_domain_was_left_disarmed(self):
