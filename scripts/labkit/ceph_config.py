@@ -119,8 +119,10 @@ def keyring(lab: Lab) -> str:
 def daemon_command(kind: str, folder: Path, number: int, address: str) -> list[str]:
     """kind: mon or osd."""
     name = f"m{number}" if kind == "mon" else str(number)
-    return [f"ceph-{kind}", "-f", "-c", f"{folder}/ceph.conf", "-i", name, "--public-addr", address,
-            "--cluster-addr", address]
+    # An OSD's address contains its PID, which often repeats here after a reboot. The monitors then
+    # take the new OSD for the old one, and its placement groups never become active.
+    return ["env", "CEPH_USE_RANDOM_NONCE=1", f"ceph-{kind}", "-f", "-c", f"{folder}/ceph.conf",
+            "-i", name, "--public-addr", address, "--cluster-addr", address]
 
 
 def volume_command() -> list[str]:
