@@ -11,6 +11,12 @@ constexpr Duration kAwaitedStoreInterval = std::chrono::seconds{1};
 // For a store that cannot even be looked up. One that is silent is known to be within 30 s.
 constexpr Duration kStoreProbeTimeout = std::chrono::seconds{45};
 
+// The table of any other host keeps its last offers, for as long as that host stays away.
+bool updates_its_table(const MemberEvidence& member, Instant now, const Timing& timing) {
+  return member.heard(now, timing) ? member.beats.newest && member.beats.newest->volume_ok
+                                   : member.daemon_progresses(now, timing);
+}
+
 }  // namespace
 
 bool LateWrites::possible(GuestId guest, Instant now) const {
@@ -21,12 +27,15 @@ bool LateWrites::possible(GuestId guest, Instant now) const {
          (killed && now - *killed < counted_by_clock(table_.me().late_writes));
 }
 
-const DiskWait* LateWrites::awaited_store(GuestId guest) const {
+const DiskWait* LateWrites::awaited_store(GuestId guest, Instant now) const {
   const auto* wait = guests_.store_wait(guest);
   if (wait == nullptr || wait->writes == DiskWait::Writes::failed) return nullptr;
   const auto& board = table_.board();
   const bool answers_another = std::ranges::any_of(board.members(), [&](HostId host) {
-    return host != table_.self() && need::reaches_stores(board.table(host).record.offers, guest);
+    const auto* member = evidence_.find(host);
+    return host != table_.self() && member != nullptr &&
+           updates_its_table(*member, now, evidence_.timing()) &&
+           need::reaches_stores(board.table(host).record.offers, guest);
   });
   return wait->writes == DiskWait::Writes::sent && answers_another ? nullptr : wait;
 }
@@ -48,13 +57,14 @@ bool LateWrites::awaits_stores(GuestId guest, WriteDrain& drain, bool& writes_la
     count_from(now);
   }
   drain.probed = true;
-  if (awaited_store(guest) == nullptr) return false;
+  if (awaited_store(guest, now) == nullptr) return false;
   count_from(now + kAwaitedStoreInterval);  // the store may answer at any time before that
   return true;
 }
 
-void LateWrites::add_pending_write(const GuestEntry& own, std::vector<Problem>& list) const {
-  if (const auto* wait = awaited_store(own.guest))
+void LateWrites::add_pending_write(const GuestEntry& own, std::vector<Problem>& list,
+                                   Instant now) const {
+  if (const auto* wait = awaited_store(own.guest, now))
     list.push_back({wait->writes == DiskWait::Writes::queued ? "guest-write-pending/queued"_problem
                                                              : "guest-write-pending"_problem,
                     about_guest(own.name),

@@ -47,7 +47,7 @@ class LateWrites {
   // write. Sets `writes_late` unless all have answered at once.
   bool awaits_stores(GuestId guest, WriteDrain& drain, bool& writes_late, Instant now) const;
   // Names the store that awaits_stores() waits for, if one stalls.
-  void add_pending_write(const GuestEntry& own, std::vector<Problem>& list) const;
+  void add_pending_write(const GuestEntry& own, std::vector<Problem>& list, Instant now) const;
   // Advances the wait; true: it is over. Never true before an own heartbeat after `drain.gone`.
   // `writes_late`: possible() held at some time while the guest was being ended.
   bool drained(WriteDrain& drain, bool writes_late, Instant now) const;
@@ -60,7 +60,7 @@ class LateWrites {
  private:
   // This host has writes queued for it, or it answers no host, and may have received some.
   // nullptr: none.
-  const DiskWait* awaited_store(GuestId guest) const;
+  const DiskWait* awaited_store(GuestId guest, Instant now) const;
   bool stores_answered(GuestId guest, Instant ended) const;
 
   const Evidence& evidence_;

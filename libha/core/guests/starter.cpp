@@ -869,7 +869,7 @@ void Starter::add_problems(std::vector<Problem>& list, Instant now) const {
   for (const auto& own : table_.entries()) {
     const auto* cancelling = step_of<Cancelling>(own.guest);
     if (cancelling == nullptr) continue;
-    if (ended.contains(own.guest)) late_writes_.add_pending_write(own, list);
+    if (ended.contains(own.guest)) late_writes_.add_pending_write(own, list, now);
     // An arrival is not ended without libvirt, which alone knows whether the guest has run here.
     if (!cancelling->drains() && now - cancelling->since() >= kCancelEndsWithin &&
         own.phase == GuestPhase::claimed_incoming)

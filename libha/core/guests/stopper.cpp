@@ -422,13 +422,13 @@ Instant Stopper::next_deadline() const {
   return next;
 }
 
-void Stopper::add_problems(std::vector<Problem>& list) const {
+void Stopper::add_problems(std::vector<Problem>& list, Instant now) const {
   for (const auto& [guest, sequence] : sequences_) {
     const auto* own = table_.find(guest);
     if (own != nullptr && guests_.connected() && std::holds_alternative<Killing>(sequence.step))
       list.push_back({"guest-not-ended"_problem, about_guest(own->name)});
     if (own != nullptr && !sequence.plan.keeps && is_draining(guest))
-      late_writes_.add_pending_write(*own, list);
+      late_writes_.add_pending_write(*own, list, now);
   }
 }
 

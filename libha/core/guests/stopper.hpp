@@ -102,7 +102,7 @@ class Stopper {
   std::map<GuestId, Instant> ended_guests() const;
   std::size_t stops_for_maintenance() const;
   Instant next_deadline() const;
-  void add_problems(std::vector<Problem>& list) const;
+  void add_problems(std::vector<Problem>& list, Instant now) const;
 
  private:
   struct Recording {

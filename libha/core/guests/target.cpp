@@ -345,7 +345,7 @@ std::vector<Problem> Target::problems(Instant now) const {
   failures_.add_problems(list);
   resumer_.add_problems(list);
   migrator_.add_problems(list, now);
-  stopper_.add_problems(list);
+  stopper_.add_problems(list, now);
   pacemaker_.add_problems(list);
   reaper_.add_problems(list);
   recorder_.add_problems(list);

@@ -29,6 +29,25 @@ TEST_CASE_METHOD(GuestsRig, "drain_lasts_l_late_after_a_failed_disk_or_a_stall",
   CHECK(late_writes.drained(drain, writes_late, now()));
 }
 
+TEST_CASE_METHOD(GuestsRig, "offer_ends_the_wait_for_a_store_only_while_its_host_can_withdraw_it",
+                 "[late_writes]") {
+  stored[kPeer].offers = {"reaches:" + to_uuid(kWeb)};
+  load();
+  guests.on_disks({{{kWeb, DiskWait{"nbd://filer:10809"}}}});
+  WriteDrain drain{now()};
+  bool writes_late = false;
+  hear_peer();
+  CHECK_FALSE(late_writes.awaits_stores(kWeb, drain, writes_late, now()));
+  pass(seconds{5});
+  SECTION("silent") {}
+  SECTION("without the volume") {
+    auto heard = beat(kPeer, Link::mgmt, sequence.next().value);
+    heard.volume_ok = false;
+    evidence.on_beat(heard, now());
+  }
+  CHECK(late_writes.awaits_stores(kWeb, drain, writes_late, now()));
+}
+
 TEST_CASE_METHOD(GuestsRig, "restart_waits_after_a_kill_by_the_keeper_or_a_storage_failure",
                  "[late_writes]") {
   load();

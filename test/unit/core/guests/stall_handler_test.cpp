@@ -157,7 +157,7 @@ TEST_CASE_METHOD(StallRig, "yield_waits_until_the_last_write_cannot_land", "[sta
   SECTION("the connection could not be aborted") { wait.writes = DiskWait::Writes::queued; }
   SECTION("the store answers nobody any more") { peer_reaches(false); }
   stall_for(10 * policy.stall_after);
-  CHECK(mentions(problems_of(stopper).at(0).what, wait.store));
+  CHECK(mentions(problems_of(stopper, now()).at(0).what, wait.store));
   wait.writes = DiskWait::Writes::sent;
   peer_reaches(true);
   stall_for(ready.late_writes);

@@ -87,7 +87,7 @@ TEST_CASE_METHOD(GuestsRig, "guest_that_ignores_its_power_button_is_killed", "[s
   stopper.tick(std::nullopt, turn);
   stopper.on_done(finish(Act::kill, Running::unknown), now());
   CHECK_FALSE(stopper.is_draining(kWeb));  // libvirt has not said that it is gone
-  CHECK(problems_of(stopper).size() == 1);
+  CHECK(problems_of(stopper, now()).size() == 1);
 }
 
 TEST_CASE_METHOD(DaemonRig, "yield_waits_for_a_probe_after_the_guests_end", "[stopper]") {
