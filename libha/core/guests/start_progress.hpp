@@ -18,12 +18,11 @@ class StartProgress {
   void on_failed() { is_ordered_ = false; }
   // Of a cold start. libvirt asks for `prepare`, then for `start`, and then spawns the QEMU.
   void on_hook(HookOp op) { furthest_hook_ = std::max(furthest_hook_, op); }
-  // An arrival that this daemon sees from its beginning.
-  void expect_arrival() { is_arrival_ = true; }
-  // A QEMU that starts up, or receives a guest, is paused too. Once all of the guest has arrived,
-  // libvirt gives a user's pause as the reason.
+  // Such a guest stays paused once all of it has arrived, and libvirt calls that a user's pause.
+  void expect_pre_copy() { is_pre_copy_ = true; }
+  // A QEMU that starts up, or receives a guest, is paused too, but for another reason.
   void on_guest(const GuestSeen* seen) {
-    const bool was_paused = runs(seen) && seen->paused_by_user && !is_arrival_;
+    const bool was_paused = runs(seen) && seen->paused_by_user && !is_pre_copy_;
     if (PostCopyArrival::has_switched(seen) || was_paused) assume_run();
   }
   void assume_run() { has_run_ = true; }
@@ -34,7 +33,7 @@ class StartProgress {
   }
 
  private:
-  bool is_arrival_{false};
+  bool is_pre_copy_{false};
   bool is_ordered_{false};
   HookOp furthest_hook_{};
   bool has_run_{false};

@@ -170,7 +170,6 @@ void Starter::write_claim(const Assignment& assignment, GuestEntry claim, Turn& 
   announcements_.warn_of_missed(assignment, turn);
   if (!writer_.write(assignment, std::move(claim), turn)) return;
   auto& pending = starts_[assignment.guest] = {assignment, Claiming{table_.revision()}};
-  if (assignment.cause == Cause::migrate) pending.progress.expect_arrival();
   pending.unconfirmed = other_domains_ && !(was_held && table_.find(assignment.guest)->renews);
 }
 
@@ -567,7 +566,10 @@ void Starter::await_arrival(GuestId guest, PendingStart& pending, Turn& turn) {
           (pending.has_images || !copies_disks(*own))) {
         auto& ready = *table_.change(guest)->hand_over;
         ready.done = true;  // the source may send
-        if (offer.committed()) ready.post_copy = PostCopy::committed;
+        if (offer.committed())
+          ready.post_copy = PostCopy::committed;
+        else
+          pending.progress.expect_pre_copy();
       }
       return poll_unheard_source(source, turn.now.at);
     case MigrationOffer::State::sent:
@@ -648,6 +650,7 @@ void Starter::check_inherited_arrival(GuestId guest, PendingStart& pending, Turn
       (seen->running == Running::paused || own->hand_over->post_copy != PostCopy::no)) {
     pending.step = Arriving{{turn.now.at, HookOp::start}};
     if (!own->up && own->hand_over->post_copy != PostCopy::switched) pending.progress = {};
+    if (own->hand_over->post_copy == PostCopy::no) pending.progress.expect_pre_copy();
     pending.progress.on_guest(seen);
     return await_arrival(guest, pending, turn);
   }

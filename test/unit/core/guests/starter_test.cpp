@@ -290,8 +290,9 @@ TEST_CASE_METHOD(GuestsRig, "incoming_guest_is_resumed_only_after_its_source_has
 
 // The hook has allowed a guest's migration to this host.
 struct IncomingRig : GuestsRig {
-  IncomingRig() {
-    stored[kPeer].guests.emplace_back(held_entry()).hand_over = HandOver{kSelf, Generation{4}};
+  explicit IncomingRig(PostCopy post_copy = PostCopy::no) {
+    stored[kPeer].guests.emplace_back(held_entry()).hand_over =
+        HandOver{kSelf, Generation{4}, false, post_copy};
     decision.assignments = {assigned(Cause::migrate)};
     load();
     starter.tick(turn);
@@ -317,17 +318,44 @@ TEST_CASE_METHOD(IncomingRig, "cancelled_arrival_is_a_problem_until_libvirt_ends
   CHECK_FALSE(is_named());
 }
 
+GuestSeen seen_paused_by_user() {
+  auto seen = seen_as(Running::paused);
+  seen.paused_by_user = true;
+  return seen;
+}
+
+bool cancellation_waits_for_stores(GuestsRig& rig) {
+  rig.starter.cancel(kWeb, "its source has given it up", rig.turn);
+  rig.starter.tick(rig.turn);
+  rig.starter.on_cancel_done(rig.finish(Act::kill, Running::no), rig.turn);
+  return rig.starter.ended_guests().contains(kWeb);
+}
+
 TEST_CASE_METHOD(IncomingRig, "cancelled_arrival_waits_for_its_store_only_if_it_has_run",
                  "[starter]") {
   const bool has_run = GENERATE(false, true);
   if (has_run) starter.on_guest(seen_as(Running::yes));
-  auto whole = seen_as(Running::paused);
-  whole.paused_by_user = true;
-  starter.on_guest(whole);
-  starter.cancel(kWeb, "its source has given it up", turn);
+  starter.on_guest(seen_paused_by_user());
+  CHECK(cancellation_waits_for_stores(*this) == has_run);
+}
+
+TEST_CASE("post_copy_arrival_that_a_user_has_paused_has_run", "[starter]") {
+  IncomingRig rig{PostCopy::committed};
+  rig.starter.on_guest(seen_paused_by_user());
+  CHECK(cancellation_waits_for_stores(rig));
+}
+
+TEST_CASE_METHOD(GuestsRig, "inherited_paused_arrival_has_run_only_by_post_copy", "[starter]") {
+  const auto post_copy = GENERATE(PostCopy::no, PostCopy::committed);
+  stored[kPeer].guests.emplace_back(held_entry()).hand_over =
+      HandOver{kSelf, Generation{4}, false, post_copy};
+  auto incoming = held_entry(1, 4);
+  incoming.phase = GuestPhase::claimed_incoming;
+  incoming.hand_over = HandOver{kPeer, Generation{3}, true, post_copy};
+  load({incoming});
+  guests.on_guest(seen_paused_by_user(), now());
   starter.tick(turn);
-  starter.on_cancel_done(finish(Act::kill, Running::no), turn);
-  CHECK(starter.ended_guests().contains(kWeb) == has_run);
+  CHECK(cancellation_waits_for_stores(*this) == (post_copy != PostCopy::no));
 }
 
 TEST_CASE_METHOD(IncomingRig, "incoming_guest_may_take_any_time_between_prepare_and_start",
