@@ -17,6 +17,21 @@ bool updates_its_table(const MemberEvidence& member, Instant now, const Timing& 
                                    : member.daemon_progresses(now, timing);
 }
 
+// Of the other hosts' offers that they reach the guest's stores, the best.
+enum class StoreOffer : std::uint8_t { none, stale, current };
+StoreOffer store_offer(const Evidence& evidence, const Board& board, GuestId guest, Instant now) {
+  auto best = StoreOffer::none;
+  for (const HostId host : board.members()) {
+    if (host == evidence.self() || !need::reaches_stores(board.table(host).record.offers, guest))
+      continue;
+    const auto* member = evidence.find(host);
+    if (member != nullptr && updates_its_table(*member, now, evidence.timing()))
+      return StoreOffer::current;
+    best = StoreOffer::stale;
+  }
+  return best;
+}
+
 }  // namespace
 
 bool LateWrites::possible(GuestId guest, Instant now) const {
@@ -30,13 +45,8 @@ bool LateWrites::possible(GuestId guest, Instant now) const {
 const DiskWait* LateWrites::awaited_store(GuestId guest, Instant now) const {
   const auto* wait = guests_.store_wait(guest);
   if (wait == nullptr || wait->writes == DiskWait::Writes::failed) return nullptr;
-  const auto& board = table_.board();
-  const bool answers_another = std::ranges::any_of(board.members(), [&](HostId host) {
-    const auto* member = evidence_.find(host);
-    return host != table_.self() && member != nullptr &&
-           updates_its_table(*member, now, evidence_.timing()) &&
-           need::reaches_stores(board.table(host).record.offers, guest);
-  });
+  const bool answers_another =
+      store_offer(evidence_, table_.board(), guest, now) == StoreOffer::current;
   return wait->writes == DiskWait::Writes::sent && answers_another ? nullptr : wait;
 }
 
@@ -57,7 +67,21 @@ bool LateWrites::awaits_stores(GuestId guest, WriteDrain& drain, bool& writes_la
     count_from(now);
   }
   drain.probed = true;
-  if (awaited_store(guest, now) == nullptr) return false;
+  const auto* wait = guests_.store_wait(guest);
+  const bool is_sent = wait != nullptr && wait->writes == DiskWait::Writes::sent;
+  if (awaited_store(guest, now) == nullptr) {
+    if (drain.offer_lapsed && !is_sent) count_from(now);
+    drain.offer_lapsed = false;
+    drain.offered = is_sent ? std::optional{now} : std::nullopt;
+    return false;
+  }
+  // A short stall of the volume makes all offers stale, and such stalls may never cease.
+  if (is_sent && drain.offered && now - *drain.offered < volume_patience(evidence_.timing()) &&
+      store_offer(evidence_, table_.board(), guest, now) == StoreOffer::stale) {
+    drain.offer_lapsed = true;
+    drain.next = now + kAwaitedStoreInterval;
+    return true;
+  }
   count_from(now + kAwaitedStoreInterval);  // the store may answer at any time before that
   return true;
 }

@@ -21,6 +21,10 @@ struct WriteDrain {
   // Its end, less Evidence::stalled_for(). Known after the next own heartbeat.
   std::optional<Instant> until{};
   bool probed{false};  // the state of its stores is known
+  // When another host last reached a store that is silent here, and whether that offer has become
+  // stale since.
+  std::optional<Instant> offered{};
+  bool offer_lapsed{false};
 };
 
 class LateWrites {

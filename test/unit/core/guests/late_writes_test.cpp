@@ -48,6 +48,35 @@ TEST_CASE_METHOD(GuestsRig, "offer_ends_the_wait_for_a_store_only_while_its_host
   CHECK(late_writes.awaits_stores(kWeb, drain, writes_late, now()));
 }
 
+TEST_CASE_METHOD(GuestsRig, "drain_goes_on_only_if_a_stale_offer_soon_counts_again",
+                 "[late_writes]") {
+  stored[kPeer].offers = {"reaches:" + to_uuid(kWeb)};
+  load();
+  guests.on_disks({{{kWeb, DiskWait{"nbd://filer:10809"}}}});
+  WriteDrain drain{now()};
+  const auto waits = [&] {
+    bool writes_late = false;
+    return late_writes.awaits_stores(kWeb, drain, writes_late, now());
+  };
+  hear_peer();
+  REQUIRE_FALSE(waits());
+  pass(seconds{2});
+  REQUIRE(waits());
+  bool restarts = true;
+  SECTION("its host is back soon") {
+    restarts = false;
+    hear_peer();
+  }
+  SECTION("its host is back late") {
+    pass(volume_patience(timing));
+    REQUIRE(waits());
+    hear_peer();
+  }
+  SECTION("the store answers this host") { guests.on_disks({}); }
+  CHECK_FALSE(waits());
+  CHECK((drain.gone >= now()) == restarts);
+}
+
 TEST_CASE_METHOD(GuestsRig, "restart_waits_after_a_kill_by_the_keeper_or_a_storage_failure",
                  "[late_writes]") {
   load();
