@@ -119,8 +119,8 @@ def keyring(lab: Lab) -> str:
 def daemon_command(kind: str, folder: Path, number: int, address: str) -> list[str]:
     """kind: mon or osd."""
     name = f"m{number}" if kind == "mon" else str(number)
-    # An OSD's address contains its PID, which often repeats here after a reboot. The monitors then
-    # take the new OSD for the old one, and its placement groups never become active.
+    # An OSD's address contains its PID, which can repeat here after a reboot. The monitors would
+    # take the new OSD for the old one, and its placement groups would stay inactive.
     return ["env", "CEPH_USE_RANDOM_NONCE=1", f"ceph-{kind}", "-f", "-c", f"{folder}/ceph.conf",
             "-i", name, "--public-addr", address, "--cluster-addr", address]
 
