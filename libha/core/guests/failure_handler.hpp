@@ -40,7 +40,7 @@ class FailureHandler {
         idle_(idle),
         policy_(policy),
         hangs_(table, policy),
-        stalls_(capacity, table, guests, stopper, idle, policy) {}
+        stalls_(capacity, table, guests, late_writes, stopper, idle, policy) {}
 
   void tick(Turn& turn);
   void on_probed(const GuestProbed& probed, Now now) {

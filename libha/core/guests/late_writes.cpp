@@ -17,22 +17,16 @@ bool updates_its_table(const MemberEvidence& member, Instant now, const Timing& 
                                    : member.daemon_progresses(now, timing);
 }
 
-// Of the other hosts' offers that they reach the guest's stores, the best.
-enum class StoreOffer : std::uint8_t { none, stale, current };
-StoreOffer store_offer(const Evidence& evidence, const Board& board, GuestId guest, Instant now) {
-  auto best = StoreOffer::none;
-  for (const HostId host : board.members()) {
-    if (host == evidence.self() || !need::reaches_stores(board.table(host).record.offers, guest))
-      continue;
-    const auto* member = evidence.find(host);
-    if (member != nullptr && updates_its_table(*member, now, evidence.timing()))
-      return StoreOffer::current;
-    best = StoreOffer::stale;
-  }
-  return best;
-}
-
 }  // namespace
+
+StoreOffer LateWrites::store_offer(HostId host, GuestId guest, Instant now) const {
+  if (host == evidence_.self() ||
+      !need::reaches_stores(table_.board().table(host).record.offers, guest))
+    return StoreOffer::none;
+  const auto* member = evidence_.find(host);
+  const bool current = member != nullptr && updates_its_table(*member, now, evidence_.timing());
+  return current ? StoreOffer::current : StoreOffer::stale;
+}
 
 bool LateWrites::possible(GuestId guest, Instant now) const {
   const auto* seen = guests_.find(guest);
@@ -45,8 +39,9 @@ bool LateWrites::possible(GuestId guest, Instant now) const {
 const DiskWait* LateWrites::awaited_store(GuestId guest, Instant now) const {
   const auto* wait = guests_.store_wait(guest);
   if (wait == nullptr || wait->writes == DiskWait::Writes::failed) return nullptr;
-  const bool answers_another =
-      store_offer(evidence_, table_.board(), guest, now) == StoreOffer::current;
+  const bool answers_another = std::ranges::any_of(table_.board().members(), [&](HostId host) {
+    return store_offer(host, guest, now) == StoreOffer::current;
+  });
   return wait->writes == DiskWait::Writes::sent && answers_another ? nullptr : wait;
 }
 
@@ -67,23 +62,15 @@ bool LateWrites::awaits_stores(GuestId guest, WriteDrain& drain, bool& writes_la
     count_from(now);
   }
   drain.probed = true;
-  const auto* wait = guests_.store_wait(guest);
-  const bool is_sent = wait != nullptr && wait->writes == DiskWait::Writes::sent;
-  if (awaited_store(guest, now) == nullptr) {
-    if (drain.offer_lapsed && !is_sent) count_from(now);
-    drain.offer_lapsed = false;
-    drain.offered = is_sent ? std::optional{now} : std::nullopt;
-    return false;
-  }
-  // A short stall of the volume makes all offers stale, and such stalls may never cease.
-  if (is_sent && drain.offered && now - *drain.offered < volume_patience(evidence_.timing()) &&
-      store_offer(evidence_, table_.board(), guest, now) == StoreOffer::stale) {
-    drain.offer_lapsed = true;
-    drain.next = now + kAwaitedStoreInterval;
+  if (awaited_store(guest, now) != nullptr) {
+    count_from(now + kAwaitedStoreInterval);  // the store may answer at any time before that
     return true;
   }
-  count_from(now + kAwaitedStoreInterval);  // the store may answer at any time before that
-  return true;
+  // Without the volume this host would not have seen the withdrawal of the offer that it counts by.
+  const auto* wait = guests_.store_wait(guest);
+  if (wait != nullptr && wait->writes == DiskWait::Writes::sent && storage_failed_ > drain.gone)
+    count_from(now);
+  return false;
 }
 
 void LateWrites::add_pending_write(const GuestEntry& own, std::vector<Problem>& list,

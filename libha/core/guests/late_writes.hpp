@@ -21,11 +21,10 @@ struct WriteDrain {
   // Its end, less Evidence::stalled_for(). Known after the next own heartbeat.
   std::optional<Instant> until{};
   bool probed{false};  // the state of its stores is known
-  // When another host last reached a store that is silent here, and whether that offer has become
-  // stale since.
-  std::optional<Instant> offered{};
-  bool offer_lapsed{false};
 };
+
+// Another host's word that it reaches a guest's stores. stale: it could not withdraw it now.
+enum class StoreOffer : std::uint8_t { none, stale, current };
 
 class LateWrites {
  public:
@@ -60,6 +59,7 @@ class LateWrites {
   // For a guest that ended while nothing was known about its disks: L_late has passed since its
   // last activity and since the last storage failure.
   bool quiet_long_enough(GuestId guest, Instant now) const;
+  StoreOffer store_offer(HostId host, GuestId guest, Instant now) const;
 
  private:
   // This host has writes queued for it, or it answers no host, and may have received some.

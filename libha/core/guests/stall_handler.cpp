@@ -12,6 +12,8 @@ namespace {
 constexpr Duration kStallCheckInterval = std::chrono::seconds{1};
 // A longer gap between two checks means that this host lacked the volume, and read no table.
 constexpr Duration kStallCheckGap = std::chrono::seconds{5};
+// By a host that has the volume again.
+constexpr Duration kOfferWithdrawnWithin = std::chrono::seconds{5};
 constexpr Duration kAssignedWithin = std::chrono::seconds{10};
 
 std::string describe_stall(const DiskWait& wait) {
@@ -62,13 +64,17 @@ bool StallHandler::decides_about(GuestId guest) const {
 void StallHandler::follow_hosts(const GuestEntry& own, Stall& stall, Instant now) const {
   const auto& board = table_.board();
   const auto soonest = now + policy_.stall_after - store_missing_after(policy_);
+  // Offers that lapse more often than every L_late would keep the stopped guest from its yield.
+  const auto steady = now + std::max(kOfferWithdrawnWithin, late_wait(table_.me().late_writes));
   for (const HostId host : board.members()) {
-    const auto& table = board.table(host).record;
+    const auto offer = late_writes_.store_offer(host, own.guest, now);
     auto& from = stall.usable_from.try_emplace(host, soonest).first->second;
-    if (need::misses_storage(own.needs, table.missing))
+    if (need::misses_storage(own.needs, board.table(host).record.missing))
       from = std::max(soonest, now + kAfterCommonStall);
-    else if (host == table_.self() || !need::reaches_stores(table.offers, own.guest))
+    else if (offer == StoreOffer::none)
       from = std::max(soonest, from);
+    else if (offer == StoreOffer::stale)
+      from = std::max(steady, from);
   }
 }
 

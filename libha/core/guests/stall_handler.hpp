@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "libha/core/guests/idle_guests.hpp"
+#include "libha/core/guests/late_writes.hpp"
 #include "libha/core/guests/local_guests.hpp"
 #include "libha/core/guests/own_table.hpp"
 #include "libha/core/guests/stopper.hpp"
@@ -26,10 +27,12 @@ class StallHandler {
   static constexpr Duration kAfterCommonStall = std::chrono::minutes{3};
 
   StallHandler(const Capacity& capacity, OwnTable& table, const LocalGuests& guests,
-               Stopper& stopper, const IdleGuests& idle, const FailurePolicy& policy)
+               const LateWrites& late_writes, Stopper& stopper, const IdleGuests& idle,
+               const FailurePolicy& policy)
       : capacity_(capacity),
         table_(table),
         guests_(guests),
+        late_writes_(late_writes),
         stopper_(stopper),
         idle_(idle),
         policy_(policy) {}
@@ -61,6 +64,7 @@ class StallHandler {
   const Capacity& capacity_;
   OwnTable& table_;
   const LocalGuests& guests_;
+  const LateWrites& late_writes_;
   Stopper& stopper_;
   const IdleGuests idle_;
   const FailurePolicy policy_;

@@ -48,8 +48,7 @@ TEST_CASE_METHOD(GuestsRig, "offer_ends_the_wait_for_a_store_only_while_its_host
   CHECK(late_writes.awaits_stores(kWeb, drain, writes_late, now()));
 }
 
-TEST_CASE_METHOD(GuestsRig, "drain_goes_on_only_if_a_stale_offer_soon_counts_again",
-                 "[late_writes]") {
+TEST_CASE_METHOD(GuestsRig, "drain_restarts_after_any_lapse_of_the_offers", "[late_writes]") {
   stored[kPeer].offers = {"reaches:" + to_uuid(kWeb)};
   load();
   guests.on_disks({{{kWeb, DiskWait{"nbd://filer:10809"}}}});
@@ -61,20 +60,11 @@ TEST_CASE_METHOD(GuestsRig, "drain_goes_on_only_if_a_stale_offer_soon_counts_aga
   hear_peer();
   REQUIRE_FALSE(waits());
   pass(seconds{2});
-  REQUIRE(waits());
-  bool restarts = true;
-  SECTION("its host is back soon") {
-    restarts = false;
-    hear_peer();
-  }
-  SECTION("its host is back late") {
-    pass(volume_patience(timing));
-    REQUIRE(waits());
-    hear_peer();
-  }
-  SECTION("the store answers this host") { guests.on_disks({}); }
+  SECTION("their host is silent") { REQUIRE(waits()); }
+  SECTION("this host lacks the volume") { late_writes.on_storage_failed(now()); }
+  hear_peer();
   CHECK_FALSE(waits());
-  CHECK((drain.gone >= now()) == restarts);
+  CHECK(drain.gone >= now());
 }
 
 TEST_CASE_METHOD(GuestsRig, "restart_waits_after_a_kill_by_the_keeper_or_a_storage_failure",

@@ -6,9 +6,10 @@ namespace wardom::core::sample {
 namespace {
 
 struct StallRig : GuestsRig {
-  StallHandler handler{capacity, table, guests, stopper, idle, policy};
+  StallHandler handler{capacity, table, guests, late_writes, stopper, idle, policy};
   const std::string store_need{"store:nbd:filer"};
   DiskWait wait{"nbd://filer:10809"};
+  bool peer_is_heard{true};
 
   // Host 2 has room for only one of the two guests, and g1 comes first.
   void begin(FailureResponse response = FailureResponse::elsewhere) {
@@ -36,7 +37,7 @@ struct StallRig : GuestsRig {
   void stall_for(Duration time) {
     for (const auto end = now() + time; now() < end;) {
       pass(seconds{1});
-      hear_peer();
+      if (peer_is_heard) hear_peer();
       wait.waited += seconds{1};
       guests.on_disks({{{kWeb, wait}, {guest_id(2), wait}}});
       handler.tick(turn);
@@ -98,6 +99,19 @@ TEST_CASE_METHOD(StallRig, "host_that_says_nothing_reaches_no_store", "[stall_ha
   begin();
   stall_for(10 * policy.stall_after);
   CHECK_FALSE(entry().parting);
+}
+
+TEST_CASE_METHOD(StallRig, "offer_of_a_silent_host_counts_for_nothing", "[stall_handler]") {
+  begin();
+  peer_reaches(true);
+  peer_is_heard = false;
+  stall_for(2 * policy.stall_after);
+  CHECK(mentions(problems_of(handler).at(0).remedy, "no other host has reached it"));
+  peer_is_heard = true;
+  stall_for(late_wait(ready.late_writes) - seconds{2});
+  CHECK_FALSE(entry().parting);
+  stall_for(seconds{3});
+  CHECK(entry().parting);
 }
 
 TEST_CASE_METHOD(StallRig, "common_stall_may_end_later_on_this_host", "[stall_handler]") {
