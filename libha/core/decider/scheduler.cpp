@@ -36,9 +36,15 @@ std::vector<const Claim*> refusals_of(const GuestFacts& facts, bool recovers) {
   return refusals;
 }
 
-// "; host 2: libvirt's error" for the first few.
-std::string refusals_text(const std::vector<const Claim*>& refusals) {
+// "; host 2: libvirt's error" for the first few. One from before the guest's yield ended a
+// migration, and no start. Two hosts' clocks tell that, which will do for a message alone.
+std::string refusals_text(const GuestFacts& facts, bool recovers) {
   constexpr int kMostQuoted = 3;
+  auto refusals = refusals_of(facts, recovers);
+  std::erase_if(refusals, [&](const Claim* claim) {
+    const auto& last = *facts.newest()->entry;
+    return !recovers && last.phase == GuestPhase::yielded && claim->entry->since < last.since;
+  });
   std::string text;
   int named = 0;
   for (const auto* claim : refusals)
@@ -532,7 +538,7 @@ std::vector<Problem> Scheduler::problems(bool acting) const {
     if (!acting && !liveness_.needs_host(facts->second)) continue;
     const auto* newest = facts->second.newest();
     const bool recovers = newest != nullptr && !recovery_of(*newest).is_zero();
-    const auto refusals = refusals_text(refusals_of(facts->second, recovers));
+    const auto refusals = refusals_text(facts->second, recovers);
     list.push_back(
         {refusals.empty() ? "guest-fits-nowhere"_problem : "guest-fits-nowhere/refused"_problem,
          about_guest(guest_text(guest)),

@@ -126,6 +126,23 @@ TEST_CASE("a_guest_that_was_refused_is_named_with_the_reason", "[scheduler]") {
             .what.ends_with("; host 3: Cannot access storage file"));
 }
 
+TEST_CASE("a_refusal_from_before_the_yield_is_not_quoted", "[scheduler]") {
+  Scheduling c;
+  auto yielded = held_guest(1);
+  yielded.phase = GuestPhase::yielded;
+  yielded.since.ms += 1000;
+  c.tables[kPeer].guests = {yielded};
+  auto refused = held_guest(1);
+  refused.generation = Generation{2};
+  refused.phase = GuestPhase::refused;
+  refused.reason = "the migration was cancelled";
+  const bool is_later = GENERATE(false, true);
+  if (is_later) refused.since = yielded.since;
+  c.give(kThird, refused, 90);
+  c.run_round(100);
+  CHECK(in_words(c.scheduler.problems(true).at(0)).what.ends_with(refused.reason) == is_later);
+}
+
 TEST_CASE("unplaced_guests_are_listed_by_priority", "[scheduler]") {
   Scheduling c;
   c.give(kPeer, held_guest(2, 9));
