@@ -1,5 +1,5 @@
 import { Button, FormSelect, FormSelectOption, TextInput } from "@patternfly/react-core";
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { FILTERS, type Filters } from "./entries";
 import "./audit.css";
 
@@ -20,7 +20,11 @@ interface Props {
 export function FilterForm({ filters, hosts, onApply }: Props) {
   const [draft, setDraft] = useState(filters);
   const applied = JSON.stringify(filters);
-  useEffect(() => setDraft(JSON.parse(applied) as Filters), [applied]);
+  const [draftedFrom, setDraftedFrom] = useState(applied);
+  if (draftedFrom !== applied) {
+    setDraftedFrom(applied);
+    setDraft(filters);
+  }
 
   const edited = (key: keyof Filters, value: string) => ({ ...draft, [key]: value || undefined });
   const field = (key: keyof Filters, label: string, type: "text" | "datetime-local" = "text") => (

@@ -1,6 +1,6 @@
 // The entries that match one set of filters, a page at a time.
 import { Alert, Button } from "@patternfly/react-core";
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { usePoll } from "../../link/poll";
 import { GuestLink, HostLink, HostLinks } from "../../parts/links";
 import { StateLabel } from "../../parts/state";
@@ -53,9 +53,7 @@ export function Trail({ filters, onApply }: { filters: Filters; onApply: (filter
 
   // One request scans a bounded part of the trail, which may hold no match.
   const searchOn = poll.data?.entries.length === 0 ? next : undefined;
-  useEffect(() => {
-    if (searchOn) setPaging((last) => ({ ...last, skipTo: searchOn }));
-  }, [searchOn]);
+  if (searchOn && searchOn !== skipTo) setPaging({ asked, cursors, skipTo: searchOn });
 
   const domain = useDomain().data;
   const hosts = names(domain?.hosts);
