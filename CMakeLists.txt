@@ -1,9 +1,11 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(wardom VERSION 0.3.0 LANGUAGES CXX)
 
-set(CMAKE_CXX_STANDARD 20)
+include(cmake/compiler.cmake)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and a scanned file joins no unity build
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
@@ -26,7 +28,7 @@ add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wno-sign-con
                     $<$<BOOL:${WARDOM_FRAME_POINTERS}>:-fno-omit-frame-pointer>
                     -ffile-prefix-map=${CMAKE_SOURCE_DIR}/=)
 # Each new compiler has new warnings, which must not keep its users from building.
-if(NOT (CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION MATCHES "^(12|14)\\."))
+if(NOT (CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION MATCHES "^16\\."))
   add_compile_options(-Wno-error)
 endif()
 # Most of the time for one file goes into the headers of the standard library and of Boost. So a
@@ -41,6 +43,10 @@ if(WARDOM_SANITIZE)
   # Instrumented code gives GCC false warnings about the standard library.
   add_compile_options(-fsanitize=${WARDOM_SANITIZE} -fno-sanitize-recover=undefined -Wno-error)
   add_link_options(-fsanitize=${WARDOM_SANITIZE})
+else()
+  # The hosts' libstdc++ is older than the compiler's, so each program has its own. It is not
+  # exported: the system's C++ libraries, such as librados, keep the one that they were built for.
+  add_link_options(-static-libstdc++ LINKER:--exclude-libs,libstdc++.a)
 endif()
 
 # mold links in a tenth of the time. What a release installs is linked by the system's linker.

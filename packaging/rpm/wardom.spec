@@ -17,8 +17,8 @@ Summary:        Keeps libvirt/KVM guests running when their host dies
 License:        GPL-3.0-or-later
 Source0:        %{name}-%{version}.tar.gz
 
-BuildRequires:  cmake >= 3.25
-BuildRequires:  gcc-c++
+BuildRequires:  cmake >= 4.4
+BuildRequires:  gcc-c++ >= 16
 BuildRequires:  ninja-build
 BuildRequires:  pkgconf-pkg-config
 BuildRequires:  systemd-devel
@@ -32,6 +32,7 @@ BuildRequires:  freeipmi-devel
 BuildRequires:  libblkid-devel
 BuildRequires:  libcurl-devel
 BuildRequires:  libnbd-devel
+BuildRequires:  libstdc++-static
 BuildRequires:  libtirpc-devel
 BuildRequires:  ncurses-devel
 BuildRequires:  openssl-devel
@@ -45,7 +46,7 @@ BuildRequires:  tomlplusplus-devel
 BuildRequires:  xxhash-devel
 BuildRequires:  xz-devel
 %if %{with console}
-BuildRequires:  nodejs >= 18.18
+BuildRequires:  nodejs >= 26
 BuildRequires:  npm
 %endif
 Requires:       corosync >= 3.1

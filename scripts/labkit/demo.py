@@ -62,7 +62,7 @@ def build(*more: str) -> None:
     """Only the programs that the lab runs, and unoptimised, which takes half the time."""
     if os.environ.get("WARDOM_BIN"):
         return
-    for argv in (["cmake", "--preset", "demo", "-Wno-dev", "--log-level=WARNING"],
+    for argv in (["cmake", "--preset", "demo", "--log-level=WARNING"],
                  ["cmake", "--build", "--preset", "demo", "--target", *WARDOM_PROGRAMS, *more]):
         # The builder shows its progress: on a terminal in one line, elsewhere a line for each step.
         if subprocess.run(argv, cwd=ROOT, check=False).returncode != 0:

@@ -31,7 +31,8 @@ def make_released_package() -> None:
     source = upgrade.released_source(COMMIT)
     require(source, f"case upgrade needs commit {COMMIT}; run `git fetch --unshallow`")
     progress(f"packaging {COMMIT}")
-    subprocess.run([source / "scripts/package", "--as-built", "--no-console", "--out", PACKAGES,
+    subprocess.run([upgrade.REPOSITORY / "scripts/toolchain", "cmake", "--",
+                    source / "scripts/package", "--as-built", "--no-console", "--out", PACKAGES,
                     "--build", upgrade.released_build(source)], check=True)
 
 

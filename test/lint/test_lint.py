@@ -9,8 +9,9 @@ import unittest
 from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[2]
-COPIED = ("scripts/lint", ".clang-format", ".clang-tidy", "ruff.toml", "mypy.ini")
-PROJECT = """cmake_minimum_required(VERSION 3.25)
+COPIED = ("scripts/lint", "scripts/toolchain", ".clang-format", ".clang-tidy", "ruff.toml",
+          "mypy.ini")
+PROJECT = """cmake_minimum_required(VERSION 4.4)
 project(small LANGUAGES CXX)
 add_library(small a.cpp)
 target_compile_definitions(small PRIVATE FROM_THE_BUILD=1)
@@ -37,6 +38,7 @@ class Lint(unittest.TestCase):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         for file in COPIED:
             self.write(file, (REPOSITORY / file).read_text())
+        (self.root / "scripts/toolchain").chmod(0o755)
         self.write("CMakeLists.txt", PROJECT)
         self.write("a.cpp", "int one() { return 1; }\n")
         self.exempt()

@@ -19,17 +19,19 @@ from labkit import boot  # noqa: E402
 CHECKOUT = "/mnt/wardom"
 ENVIRONMENT = {"HOME": "/root", "LANG": "C.UTF-8", "PYTHONDONTWRITEBYTECODE": "1",
                "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin"}
-# The certificates that this machine trusts, for npm behind a proxy; and their place in a root.
+# The certificates that this machine trusts, for downloads behind a proxy; their place in a root.
 CERTIFICATES, CERTIFICATES_THERE = Path("/etc/ssl/certs/ca-certificates.crt"), "/run/ca.crt"
 
 
 def bootstrap(root, codename):
-    """No more than a new machine has: apt, and git for the clone."""
+    """No more than apt, git for the clone, and this machine's micromamba for the toolchain."""
     subprocess.run(["unshare", "--mount", "mmdebstrap", "--quiet", "--mode=root", "--variant=apt",
                     "--include=git,mount", "--dpkgopt=force-unsafe-io",
                     *(f"--aptopt={line}" for line in debian.apt_settings()),
                     codename, root, debian.mirror()], check=True, stdin=subprocess.DEVNULL)
     shutil.copy("/etc/hosts", root / "etc/hosts")
+    if micromamba := shutil.which("micromamba"):
+        shutil.copy(micromamba, root / "usr/local/bin")
 
 
 def run(root, script, **options):
@@ -48,7 +50,7 @@ def enter(root, command):
     (root / "run/lock").mkdir()
     if CERTIFICATES.exists():
         shutil.copy(CERTIFICATES, root / CERTIFICATES_THERE[1:])
-        ENVIRONMENT["NODE_EXTRA_CA_CERTS"] = CERTIFICATES_THERE
+        ENVIRONMENT["NODE_EXTRA_CA_CERTS"] = ENVIRONMENT["MAMBA_SSL_VERIFY"] = CERTIFICATES_THERE
     boot.make_devices(root / "dev")
     boot.mount("proc", root / "proc", "proc")
     boot.mount("sysfs", root / "sys", "sysfs", boot.MS_RDONLY)

@@ -50,12 +50,13 @@ def released_build(source):
     if named := os.environ.get("WARDOM_RELEASED_BUILD"):
         return Path(named)
     build = source.with_name("build")
-    # Released commits have -Werror, and newer compilers and libraries warn of more. Only -w
-    # overrides it from here. Their tests need Catch2 2, which Debian 13 lacks.
-    subprocess.run(["cmake", "--preset", "release", "-B", build, "-DCMAKE_CXX_FLAGS=-w",
-                    "-DWARDOM_TESTS=OFF", "-Wno-dev", "--log-level=WARNING"], cwd=source,
-                   check=True)
-    subprocess.run(["cmake", "--build", build, "--parallel", "2"], check=True)
+    # Released commits were built with Debian's compiler. They have -Werror, and newer libraries
+    # warn of more. Only -w overrides it from here. Their tests need Catch2 2, which Debian 13 lacks.
+    cmake = [REPOSITORY / "scripts/toolchain", "cmake", "--", "cmake"]
+    subprocess.run([*cmake, "--preset", "release", "-B", build, "-DCMAKE_CXX_FLAGS=-w",
+                    "-DCMAKE_CXX_COMPILER=/usr/bin/g++", "-DWARDOM_TESTS=OFF", "-Wno-author",
+                    "--log-level=WARNING"], cwd=source, check=True)
+    subprocess.run([*cmake, "--build", build, "--parallel", "2"], check=True)
     return build
 
 

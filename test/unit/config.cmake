@@ -50,7 +50,9 @@ set_tests_properties(tree.docs tree.lanes tree.no_harm tree.pipes tree.test_all
 
 add_test(NAME tree.packaging COMMAND Python3::Interpreter
          ${CMAKE_CURRENT_SOURCE_DIR}/tree_packaging.py ${CMAKE_COMMAND} ${CMAKE_BINARY_DIR})
-set_tests_properties(tree.packaging PROPERTIES LABELS "unit;fast" TIMEOUT 120)
+add_test(NAME tree.toolchain COMMAND Python3::Interpreter
+         ${CMAKE_CURRENT_SOURCE_DIR}/tree_toolchain.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+set_tests_properties(tree.packaging tree.toolchain PROPERTIES LABELS "unit;fast" TIMEOUT 120)
 
 # What is installed as an example must be good.
 add_test(NAME unit.config_example

@@ -32,7 +32,8 @@ PROVIDERS = {
     **dict.fromkeys(("libcfg", "libcmap", "libcorosync_common", "libcpg", "libquorum",
                      "libvotequorum"), "corosynclib-devel"),
 }
-NOT_LOOKED_FOR = ("ninja-build", "systemd-rpm-macros", "tomlplusplus-devel", "xxhash-devel")
+NOT_LOOKED_FOR = ("libstdc++-static", "ninja-build", "systemd-rpm-macros", "tomlplusplus-devel",
+                  "xxhash-devel")
 
 
 def found_in(path, pattern):
@@ -45,6 +46,7 @@ BOOST = found_in("cmake/boost.cmake", r"WARDOM_BOOST_MINIMUM ([0-9.]+)")
 def wanted_by_cmake():
     """The least version of each RPM; empty: any."""
     wanted = {"cmake": found_in("CMakeLists.txt", r"minimum_required\(VERSION ([0-9.]+)"),
+              "gcc-c++": found_in("cmake/compiler.cmake", r"WARDOM_GNU_MINIMUM ([0-9.]+)"),
               "boost-devel": BOOST, **dict.fromkeys(NOT_LOOKED_FOR, "")}
     text = "".join(path.read_text() for folder in PRODUCT
                    for path in (ROOT / folder).rglob("CMakeLists.txt"))

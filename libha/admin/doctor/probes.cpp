@@ -156,8 +156,7 @@ std::vector<BmcProbe> probe_bmcs(const Setup& setup, const std::string& config_f
   if (only_next && !hosts.empty()) {
     const auto next = std::ranges::find_if(
         hosts, [&](const HostConfig* host) { return host->id > setup.self.id; });
-    if (next != hosts.end()) hosts.front() = *next;
-    hosts.resize(1);
+    hosts = {next != hosts.end() ? *next : hosts.front()};
   }
   for (const auto* host : setup.share_of_wards()) hosts.push_back(host);
   return in_parallel(hosts, [&](const HostConfig* host) {
