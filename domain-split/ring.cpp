@@ -61,7 +61,7 @@ Result<LinkUses> common_link_uses(const std::vector<RingNode>& nodes, const Host
       return failure(first->name + " and " + host->name + " have different networks on a link");
   }
   if (first == nullptr) return failure("no nodeid is the id of a host in wardom.toml");
-  const auto is_ipv6 = [](const std::string& text) { return text.find(':') != std::string::npos; };
+  const auto is_ipv6 = [](const std::string& text) { return text.contains(':'); };
   for (const auto& [link, use] : common)
     if (is_ipv6(address_for(*first, use)) != is_ipv6(address_for(added, use)))
       return failure("link " + std::to_string(link) + " cannot have both IPv4 and IPv6, as " +

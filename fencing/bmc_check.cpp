@@ -96,7 +96,7 @@ void BmcCheck::record_witnesses(HostId host, const std::filesystem::path& file) 
   std::filesystem::create_directories(file.parent_path(), ignored);
   std::ofstream out(file);
   for (const HostId one : others)
-    if (std::ranges::count(still.value(), one) == 0) out << one.value << '\n';
+    if (!std::ranges::contains(still.value(), one)) out << one.value << '\n';
   if (!out.flush())
     warned("cannot write " + file.string() + ": other hosts are not watched after the power-off");
 }
@@ -115,7 +115,7 @@ std::string BmcCheck::doubt_off(HostId host, const std::filesystem::path& file,
   std::vector<HostId> watched{host};
   std::ifstream in(file);
   for (HostId one; in >> one.value;)
-    if (std::ranges::count(ids_, one) != 0) watched.push_back(one);
+    if (std::ranges::contains(ids_, one)) watched.push_back(one);
   const auto before = slots_ ? read_slots(config_, watched, kSlotReadTimeout) : slots_;
   const auto still =
       before ? still_slots(before.value(), watched) : Result<std::vector<HostId>>(before.error());
@@ -126,7 +126,7 @@ std::string BmcCheck::doubt_off(HostId host, const std::filesystem::path& file,
       return "its " + device + " reads off, but whether another host was hit cannot be seen: " +
              still.error().message;
   } else {
-    if (std::ranges::count(still.value(), host) == 0)
+    if (!std::ranges::contains(still.value(), host))
       return "its " + device + " reads off, and it still writes heartbeats; check its " + address +
              " in wardom.toml";
     for (const HostId one : still.value())

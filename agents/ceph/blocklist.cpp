@@ -70,7 +70,7 @@ void change_blocklist(const Cluster& cluster, Change change,
   const auto send = [&](const std::string& address) {
     if (proc::read_clock(CLOCK_BOOTTIME).count() >= not_after_ns)
       throw Failure(Fault::other, "this host's own heartbeat is too old to change the blocklist");
-    const bool v6 = address.find(':') != std::string::npos;
+    const bool v6 = address.contains(':');
     const auto entry = (v6 ? "[" + address + "]" : address) + ":0/0";
     checked(cluster.command(blocklist_command(change, entry)).result,
             (change == Change::add ? "blocklist " : "remove the blocklist entry of ") + address);

@@ -93,9 +93,9 @@ void break_locks(const Cluster& cluster, const Request& request, Reply& reply) {
       throw Failure(Fault::other, "Ceph's blocklist lacks " + joined(open));
   for (const auto& name : request.images)
     for (const auto& locker : Image(cluster, name, Image::Mode::read).lockers()) {
-      const bool barred = std::ranges::count(request.fenced, locker.address) != 0;
+      const bool barred = std::ranges::contains(request.fenced, locker.address);
       const auto who = locker.client + " at " + locker.address;
-      if (barred || std::ranges::count(request.addresses, locker.address) != 0) {
+      if (barred || std::ranges::contains(request.addresses, locker.address)) {
         break_lock(cluster, name, locker, barred);
         reply.broken.push_back((name + ": ").append(who));
       } else if (!request.fenced.empty()) {

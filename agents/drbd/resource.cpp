@@ -171,7 +171,7 @@ void Resource::on_command_done(std::string error, Instant now) {
     if (!is_adjusted_ && lacks_disk) local_steps_left_ = kLocalSteps.size();
   }
   if ((verb == "connect" || verb == "adjust") && error.empty()) address_ = Address::kept;
-  if (std::ranges::count(kLocalSteps, verb) != 0) --local_steps_left_;
+  if (std::ranges::contains(kLocalSteps, verb)) --local_steps_left_;
   // A promotion that finds the peer dead may use up DRBD's own attempts, and then succeeds at once.
   if (!error.empty() && !report_.error.empty()) retry_at_ = now + kRetryPause;
   report_.error = std::move(error);

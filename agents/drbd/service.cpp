@@ -98,7 +98,7 @@ class Service {
       BOOST_OUTCOME_TRY(options_, read_options());
     }
     std::erase_if(resources_, [&](const auto& one) {
-      return std::ranges::count(config_, one.first, &api::DrbdConfig::name) == 0;
+      return !std::ranges::contains(config_, one.first, &api::DrbdConfig::name);
     });
     for (const auto& config : config_) {
       const auto options = options_.find(config.name);

@@ -265,7 +265,7 @@ void DaemonService::start_write(Session session, wire::WriteRequest request) {
   };
   const auto refuse = [&](std::string why) { answer({false, {}, std::move(why)}); };
   if (cells_.volume() == nullptr) return refuse("no volume: " + actions_.why_no_volume());
-  if (std::ranges::count(cells_.daemon_cells(), request.cell) == 0)
+  if (!std::ranges::contains(cells_.daemon_cells(), request.cell))
     return refuse(wire::to_text(request.cell) + ": not this host's to write");
   if (!wire::spoken_levels().has(request.level))
     return refuse(wire::to_text(request.cell) + ": of format level " +

@@ -32,7 +32,7 @@ std::string written_sources(std::string_view domain) {
   for (auto at = devices.find(kDisk); at != std::string_view::npos;
        at = devices.find(kDisk, at + 1)) {
     const auto disk = text_between(devices.substr(at), kDisk, "</disk>");
-    if (disk.find("<readonly/>") != std::string_view::npos) continue;
+    if (disk.contains("<readonly/>")) continue;
     const auto source = text_between(disk, "<source", ">");
     for (const char* attribute : {" file='", " dev='", " name='", " pool='", " volume='"})
       sources.append(text_between(source, attribute, "'")).append(",");

@@ -176,7 +176,7 @@ void HoldWatch::end_hold_if_due() {
   const auto& state = seen_.state;
   const auto off =
       awaits_command(state) ? proc::read_file(wire::off_boots_path(options_.socket)) : std::nullopt;
-  const bool orphaned = off && off->find(to_hex(state.boot_id)) != std::string::npos;
+  const bool orphaned = off && off->contains(to_hex(state.boot_id));
   expiry_.heartbeat(volume_->store.volume(), state, orphaned, raw_now());
 }
 

@@ -135,7 +135,7 @@ std::optional<std::string> disk_refusal(const std::string& list_path, std::strin
     return "guest " + guest->name + " may write a protected guest's disk: " + list_path +
            " cannot be read. Restart wardomd ('systemctl restart wardomd'), which writes it anew";
   // A protected guest's record says which images are current.
-  if (std::ranges::count(*owners, guest->guest, &GuestDisks::guest) == 0)
+  if (!std::ranges::contains(*owners, guest->guest, &GuestDisks::guest))
     if (const auto stale = stale_image(
             *guest, std::filesystem::path(list_path).replace_filename(disk_copy::kNotesFolder),
             timeout);

@@ -33,7 +33,7 @@ std::string fencing_text(const pacemaker::Fencing& fencing) {
 bool fencer_listens() {
   std::ifstream sockets("/proc/net/unix");
   for (std::string line; std::getline(sockets, line);)
-    if (line.find("@stonith-ng") != std::string::npos) return true;
+    if (line.contains("@stonith-ng")) return true;
   return false;
 }
 

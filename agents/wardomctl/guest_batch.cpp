@@ -83,7 +83,7 @@ ChosenGuests choose_guests(const std::string& socket, const GuestChoice& choice,
                            const GuestAction& action) {
   ChosenGuests chosen;
   for (const auto& name : choice.names)
-    if (std::ranges::find(chosen.guests, name, &ChosenGuest::id) == chosen.guests.end())
+    if (!std::ranges::contains(chosen.guests, name, &ChosenGuest::id))
       chosen.guests.push_back({name, name});
   if (action.all == AllGuests::taken_over && choice.names.size() > 1)
     refuse_last_if_unknown(socket, chosen);

@@ -30,7 +30,7 @@ void append_json(std::string& out, const boost::json::value& value) {
     const auto written = std::to_chars(digits.data(), digits.data() + digits.size(),
                                        value.get_double(), std::chars_format::fixed);
     const std::string number(digits.data(), written.ptr);
-    out.append(number).append(number.find('.') == std::string::npos ? ".0" : "");
+    out.append(number).append(!number.contains('.') ? ".0" : "");
   } else {
     out += boost::json::serialize(value);
   }

@@ -45,7 +45,7 @@ Result<void> record_confirmation(const OutletOptions& options, const OutletSet& 
   const auto after = check_config(text.value() + table);
   const auto* host = after.config.find_host(options.host);
   if (!after.problems.empty() || host == nullptr ||
-      std::ranges::count(host->outlets, set.digest, &OutletSet::digest) == 0)
+      !std::ranges::contains(host->outlets, set.digest, &OutletSet::digest))
     return failure(options.file + " has changed meanwhile, or takes no table at its end");
   const proc::Descriptor file(::open(options.file.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC));
   if (file.get() >= 0 && ::write(file.get(), table.data(), table.size()) == std::ssize(table) &&

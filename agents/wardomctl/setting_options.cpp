@@ -28,7 +28,7 @@ void add_setting_option(CLI::App& command, const api::GuestSetting& setting,
   } else if (form.kind == Kind::number) {
     command.add_option_function<int>(setting.option, put, setting.help)
         ->check(CLI::Range(form.least, form.most));
-  } else if (form.kind == Kind::flag && setting.option.find('!') != std::string::npos) {
+  } else if (form.kind == Kind::flag && setting.option.contains('!')) {
     command
         .add_flag_function(
             setting.option, [put](std::int64_t given_as) { put(given_as > 0); }, setting.help)

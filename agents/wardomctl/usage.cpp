@@ -46,10 +46,10 @@ std::vector<std::string> listed_commands(CLI::App& app) {
 std::optional<std::string> meant_by(const std::string& word, CLI::App& app) {
   const auto names = listed_commands(app);
   for (const auto& [theirs, ours] : kSynonyms)
-    if (word == theirs && std::ranges::count(names, ours) > 0) return std::string(ours);
+    if (word == theirs && std::ranges::contains(names, ours)) return std::string(ours);
   if (auto near = nearest(word, names)) return near;
   for (auto* command : commands_of(app))
-    if (std::ranges::count(listed_commands(*command), word) > 0)
+    if (std::ranges::contains(listed_commands(*command), word))
       return command->get_name() + " " + word;
   return std::nullopt;
 }

@@ -33,7 +33,7 @@ std::string print_what_if(const api::WhatIf& foreseen, const Paint& paint) {
   std::vector<std::string> remedies;
   for (const auto& guest : foreseen.guests) {
     if (!guest.to) ++unplaced;
-    if (!guest.do_.empty() && std::ranges::count(remedies, guest.do_) == 0)
+    if (!guest.do_.empty() && !std::ranges::contains(remedies, guest.do_))
       remedies.push_back(guest.do_);
     table.add({{printable(guest.name)},
                {printable(guest.from)},
@@ -60,7 +60,7 @@ int show_what_if(const std::string& socket, const std::vector<std::string>& host
   if (!foreseen.reply) return fail(foreseen.exit_code, foreseen.error);
   if (auto found = call<api::ListUnprotected>(socket, {}, kAskPatience).reply) {
     std::erase_if(found->running,
-                  [&](const auto& guest) { return std::ranges::count(hosts, guest.host) == 0; });
+                  [&](const auto& guest) { return !std::ranges::contains(hosts, guest.host); });
     foreseen.reply->unprotected = found->running;
     foreseen.result.as_object()[mapping::key_of(&api::WhatIf::unprotected)] =
         mapping::write(found->running);

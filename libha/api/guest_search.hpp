@@ -59,7 +59,7 @@ struct UnprotectedGuests {
 
   // nullopt: that host does not say.
   [[nodiscard]] std::optional<std::vector<std::string>> running_on(std::string_view host) const {
-    if (std::ranges::count(silent_hosts, host) > 0) return std::nullopt;
+    if (std::ranges::contains(silent_hosts, host)) return std::nullopt;
     if (silent_hosts.size() < silent.size()) return std::nullopt;  // ed687a8 lacks that key
     std::vector<std::string> names;
     for (const auto& guest : running)

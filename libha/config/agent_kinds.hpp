@@ -13,7 +13,7 @@ inline bool agent_reads_no_power(std::string_view agent) {
       {"fence_ack_manual", "fence_aws_vpc_net", "fence_compute", "fence_crosslink",
        "fence_evacuate", "fence_ifmib", "fence_kdump", "fence_legacy", "fence_mpath", "fence_ovh",
        "fence_rcd_serial", "fence_sbd", "fence_scsi", "fence_wardom", "fence_watchdog"});
-  return agent.starts_with("fence_heuristics_") || std::ranges::count(kAgents, agent) != 0;
+  return agent.starts_with("fence_heuristics_") || std::ranges::contains(kAgents, agent);
 }
 
 // They may say "off" of a machine that is suspended, saved or shutting down, and can run on.

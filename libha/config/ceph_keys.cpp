@@ -18,7 +18,7 @@ bool is_ceph_name(const std::string& name) {
 bool is_image_name(const std::string& name) {
   const auto slashes = std::ranges::count(name, '/');
   return is_ceph_name(name) && (slashes == 1 || slashes == 2) && !name.starts_with('/') &&
-         !name.ends_with('/') && name.find("//") == std::string::npos;
+         !name.ends_with('/') && !name.contains("//");
 }
 
 }  // namespace

@@ -47,7 +47,7 @@ std::optional<std::string> device_model(DeviceType type, const std::string& give
   if (type != DeviceType::mdev)
     return has_shape(text, "xxxx:xxxx") ? std::optional(text) : std::nullopt;
   const bool is_type =
-      !given.empty() && given.size() <= kMaxDeviceWordBytes && given.find(':') == std::string::npos;
+      !given.empty() && given.size() <= kMaxDeviceWordBytes && !given.contains(':');
   return is_type ? std::optional(given) : std::nullopt;
 }
 
@@ -65,7 +65,7 @@ bool lists_addresses(const std::vector<HostConfig>& hosts, const DevicePool& poo
 }
 
 bool is_on_host(const DevicePool& pool, const HostConfig& host) {
-  return pool.label.empty() || std::ranges::count(host.labels, pool.label) != 0;
+  return pool.label.empty() || std::ranges::contains(host.labels, pool.label);
 }
 
 // On a host that names the addresses of neither. Other overlaps show only on the host.
@@ -146,7 +146,7 @@ void DevicePoolReader::read_host(toml_text::Section& section, HostConfig& host,
                        "; add that to this host's `labels`");
   }
   for (const auto& [key, value] : *node->as_table()) {
-    if (std::ranges::count(names, key.str()) != 0) continue;
+    if (std::ranges::contains(names, key.str())) continue;
     const auto near = nearest(key.str(), names);
     lists.report(toml_text::place_of(key.source()), key.str(),
                  "no [[device_pool]] has this name; " +

@@ -25,8 +25,8 @@ bool is_mail_address(const std::string& text) {
 bool is_smtp_url(const std::string& text) {
   if (!text.starts_with("smtp://") && !text.starts_with("smtps://")) return false;
   const auto rest = text.substr(text.find("//") + 2);
-  return text.size() <= kMaxReportTargetBytes && is_one_ascii_word(text) &&
-         text.find('@') == std::string::npos && parse_host_port(rest.substr(0, rest.find('/')));
+  return text.size() <= kMaxReportTargetBytes && is_one_ascii_word(text) && !text.contains('@') &&
+         parse_host_port(rest.substr(0, rest.find('/')));
 }
 
 }  // namespace

@@ -20,10 +20,9 @@ constexpr unsigned kMaxMigrationRetries = 10;
 // It has to tell one host from another, and to be of the guests that wardomd looks after.
 bool is_migration_uri(std::string_view text) {
   const auto count = [&](char c) { return std::ranges::count(text, c); };
-  const bool names = text.find("{name}") != std::string_view::npos ||
-                     text.find("{address}") != std::string_view::npos;
+  const bool names = text.contains("{name}") || text.contains("{address}");
   return text.size() <= kMaxMigrationUriBytes && text.starts_with("qemu+") && names &&
-         count('{') == 1 && count('}') == 1 && text.find("/system") != std::string_view::npos &&
+         count('{') == 1 && count('}') == 1 && text.contains("/system") &&
          std::ranges::all_of(text, [](char c) { return c > ' ' && c < 0x7f; });
 }
 

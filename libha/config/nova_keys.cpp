@@ -29,7 +29,7 @@ std::string read_api_url(toml_text::Section& s, const toml::node* node, const ch
   auto url = s.http_url(node, key);
   while (url.ends_with('/')) url.pop_back();
   const auto authority = url.substr(0, url.find('/', std::string_view("https://").size()));
-  if (authority.find('@') != std::string::npos)
+  if (authority.contains('@'))
     s.report(*node, key, "has a user or a password in it; give them by `user` and `password_file`");
   return url;
 }

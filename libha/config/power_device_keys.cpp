@@ -23,7 +23,7 @@ constexpr const char* kOutletsExample =
     "write outlets = [\"pdu-a:3\", \"pdu-b:3\"], or a list of such lists";
 
 bool is_among(std::string_view word, std::initializer_list<std::string_view> words) {
-  return std::ranges::find(words, word) != words.end();
+  return std::ranges::contains(words, word);
 }
 
 bool has_control_character(std::string_view text) {
@@ -53,7 +53,7 @@ bool names_a_secret(std::string_view name) {
   if (name.ends_with("_script") || name.ends_with("_file") || name.ends_with("_path")) return false;
   return std::ranges::any_of(
       std::array{"passw", "secret", "token", "apikey", "api_key", "community"},
-      [&](const char* part) { return name.find(part) != std::string_view::npos; });
+      [&](const char* part) { return name.contains(part); });
 }
 
 // Calls `read` with each parameter's name as agents spell it, its node, and its key for messages.
@@ -124,7 +124,7 @@ void read_agent(toml_text::Section& section, PowerDevice& device) {
   const auto text = section.text(node, "agent");
   if (!text) return;
   device.agent = std::filesystem::path(kAgentFolder) / *text;
-  const bool plain = text->starts_with("fence_") && text->find('/') == std::string::npos;
+  const bool plain = text->starts_with("fence_") && !text->contains('/');
   if ((!plain && !text->starts_with('/')) || has_control_character(*text))
     section.report(*node, "agent",
                    "is " + toml_text::in_quotes(*text) +
@@ -256,7 +256,7 @@ std::optional<Outlet> OutletReader::read_outlet(toml_text::Section& section, con
   // An agent takes a comma for a list of plugs, which reads on if one of them does.
   if (colon != std::string::npos &&
       (plug.empty() || plug.size() > kMaxPlugBytes || has_control_character(plug) ||
-       plug.find(',') != std::string::npos || input::trim(plug) != plug))
+       plug.contains(',') || input::trim(plug) != plug))
     return refuse(has + "; give one plug of 1 to " + std::to_string(kMaxPlugBytes) +
                   " bytes after the colon, without commas or blanks around it");
   const auto [user, fresh] =

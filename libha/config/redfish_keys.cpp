@@ -104,7 +104,7 @@ Result<void> check_ca_file(const BmcConfig& bmc) {
   if (!file) return fault(std::strerror(errno));
   std::string text(kMaxCaFileBytes, '\0');
   file.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (text.find("CERTIFICATE-----") == std::string::npos) return fault("holds no PEM certificate");
+  if (!text.contains("CERTIFICATE-----")) return fault("holds no PEM certificate");
   return success();
 }
 

@@ -83,7 +83,7 @@ Caller Identities::as_known(const Credentials& credentials) const {
   for (const auto& [name, role] : groups_) {
     const auto known = group_ids_.find(name);
     const auto id = known == group_ids_.end() ? std::nullopt : known->second;
-    if (id && std::ranges::count(credentials.groups, *id) > 0)
+    if (id && std::ranges::contains(credentials.groups, *id))
       caller.role = std::max(caller.role, role);
   }
   return caller;
@@ -109,7 +109,7 @@ void Identities::identify(Credentials credentials, Identified then) {
 void Identities::look_up() {
   std::vector<uid_t> asked;
   for (const auto& one : waiting_)
-    if (std::ranges::count(asked, one.credentials.uid) == 0) asked.push_back(one.credentials.uid);
+    if (!std::ranges::contains(asked, one.credentials.uid)) asked.push_back(one.credentials.uid);
   // Detached, since it may never return. It uses `this` only through the mailbox.
   auto work = [this, asked, groups = groups_, names = names_, mailbox = mailbox_] {
     Found found;
@@ -145,7 +145,7 @@ void Identities::take(const std::vector<uid_t>& asked, const Found& found) {
   for (const auto& [uid, name] : found.users)
     users_[uid].name = first_bytes(name.value_or(""), kMaxUserNameBytes);
   for (auto& one : std::exchange(waiting_, {})) {
-    if (std::ranges::count(asked, one.credentials.uid) > 0)
+    if (std::ranges::contains(asked, one.credentials.uid))
       answer(one);
     else
       waiting_.push_back(std::move(one));

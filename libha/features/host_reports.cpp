@@ -50,7 +50,7 @@ void HostReports::on_report(const wire::HostReport& report) {
       known != nullptr && known->run == report.run && known->sequence >= report.sequence;
   if (old || !in_ring(report.from)) return;
   const wire::Observation asks{sent_.from, wire::Sign::no_report};
-  if (std::ranges::find(report.observations, asks) != report.observations.end()) wanted_ = true;
+  if (std::ranges::contains(report.observations, asks)) wanted_ = true;
   reports_[report.from] = report;
 }
 
@@ -78,9 +78,7 @@ const wire::HostReport* HostReports::of(HostId host) const {
   return found == reports_.end() ? nullptr : &found->second;
 }
 
-bool HostReports::in_ring(HostId host) const {
-  return std::ranges::find(ring_, host) != ring_.end();
-}
+bool HostReports::in_ring(HostId host) const { return std::ranges::contains(ring_, host); }
 
 // Beats tell within a second that a host is gone, where the ring may take many.
 const wire::HostReport* HostReports::report_of(const core::Member& member, HostId host,

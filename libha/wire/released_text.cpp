@@ -10,9 +10,7 @@
 namespace wardom::wire {
 namespace {
 
-bool has_words(std::string_view text, std::string_view words) {
-  return text.find(words) != std::string_view::npos;
-}
+bool has_words(std::string_view text, std::string_view words) { return text.contains(words); }
 
 struct FilingRule {
   std::string_view words;

@@ -195,7 +195,7 @@ std::string draw_chart(const Curve& curve, Screen screen, const Paint& paint) {
       line += cell_of(columns, column, row, axis, glyphs, paint);
     out += line.erase(line.find_last_not_of(' ') + 1) + "\n";
   }
-  const bool gaps = std::ranges::count(columns, 0, &Summary::count) > 0;
+  const bool gaps = std::ranges::contains(columns, 0, &Summary::count);
   const auto legend = std::string(glyphs.level) + " mean   " + glyphs.range + " min to max" +
                       (gaps ? "   blank: no data" : "");
   return out + time_lines(curve, width, margin, glyphs) + paint(Colour::faint, legend) + "\n";

@@ -65,7 +65,7 @@ std::vector<HistoryEvent> without_repetitions(std::vector<HistoryEvent> events) 
   for (const auto& event : events) {
     const auto tells = [&](const HistoryEvent* action) {
       return std::abs(event.at_ms - action->at_ms) < kSameActionMs &&
-             event.what.find(action->what) != std::string::npos;
+             event.what.contains(action->what);
     };
     const auto& kind = event.kind;
     if (kind == "migration" && migrations[event.ref] != &event) continue;

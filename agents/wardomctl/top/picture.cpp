@@ -32,7 +32,7 @@ bool matches(const std::string& words, const std::string& filter) {
 
 int trouble(const Row& row) {
   const auto any = [&](Colour colour) {
-    return std::ranges::find(row.cells, colour, &TextCell::colour) != row.cells.end();
+    return std::ranges::contains(row.cells, colour, &TextCell::colour);
   };
   if (any(Colour::bad)) return 2;
   return any(Colour::warning) ? 1 : 0;

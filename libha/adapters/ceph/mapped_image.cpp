@@ -31,8 +31,8 @@ std::optional<MappedImage> mapped_image(const std::string& path, const std::stri
   return MappedImage{fact("pool") + "/" + (space.empty() ? "" : space + "/") + fact("name"),
                      fact("cluster_fsid"), ip_of(fact("client_addr")),
                      std::strtoull(fact("features").c_str(), nullptr, kHex),
-                     options.find("read_from_replica=balance") != std::string::npos ||
-                         options.find("read_from_replica=localize") != std::string::npos};
+                     options.contains("read_from_replica=balance") ||
+                         options.contains("read_from_replica=localize")};
 }
 
 Error why_unsafe(const MappedImage& image) {

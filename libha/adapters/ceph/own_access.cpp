@@ -16,7 +16,7 @@ std::string obstacle_of(const AccessQuestion& question, const Reply& reply,
     return "client." + ceph.user + " may not " + (reply.may_blocklist ? "remove" : "add") +
            " blocklist entries; give it the monitor caps 'profile rbd, allow command \"osd "
            "blocklist\"'";
-  if (ceph.fence && std::ranges::count(reply.sources, reply.address) == 0)
+  if (ceph.fence && !std::ranges::contains(reply.sources, reply.address))
     return "Ceph sees it as " + reply.address +
            ", which is not its own address; connect it to Ceph without NAT";
   const bool is_used =

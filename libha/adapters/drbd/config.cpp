@@ -71,9 +71,7 @@ std::string without_templates(std::string_view xml) {
   std::istringstream lines{std::string(xml)};
   std::string kept;
   for (std::string line; std::getline(lines, line);)
-    if (line.find("<template ") == std::string::npos &&
-        line.find("</template>") == std::string::npos)
-      kept += line + '\n';
+    if (!line.contains("<template ") && !line.contains("</template>")) kept += line + '\n';
   return kept;
 }
 

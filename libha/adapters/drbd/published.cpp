@@ -27,7 +27,7 @@ std::vector<api::DrbdResource> published(const std::string& file) {
 const api::DrbdResource* resource_at(const std::vector<api::DrbdResource>& resources,
                                      const std::string& path) {
   const auto found = std::ranges::find_if(resources, [&](const api::DrbdResource& one) {
-    return std::ranges::count(one.config.devices, path) != 0;
+    return std::ranges::contains(one.config.devices, path);
   });
   return found == resources.end() ? nullptr : &*found;
 }

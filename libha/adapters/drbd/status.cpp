@@ -73,8 +73,8 @@ struct Listed {
     status.replicates = std::ranges::all_of(replications, [](const auto& one) {
       return one == "Established" || one.starts_with("Verify");
     });
-    status.resyncs = std::ranges::any_of(
-        replications, [](const auto& one) { return one.find("Sync") != std::string::npos; });
+    status.resyncs =
+        std::ranges::any_of(replications, [](const auto& one) { return one.contains("Sync"); });
     return done;
   }
 };

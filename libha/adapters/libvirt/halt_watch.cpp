@@ -37,9 +37,8 @@ bool may_have_been_sent(virDomainPtr guest) {
 }
 
 bool names_any(std::string_view json, std::initializer_list<const char*> values) {
-  return std::ranges::any_of(values, [&](const char* value) {
-    return json.find("\"" + std::string(value) + "\"") != std::string_view::npos;
-  });
+  return std::ranges::any_of(
+      values, [&](const char* value) { return json.contains("\"" + std::string(value) + "\""); });
 }
 
 using SharedHalt = std::shared_ptr<HaltWatch::Shared>;

@@ -194,8 +194,7 @@ port::ActDone halted_answer(virConnectPtr conn, virDomainPtr guest, const GuestI
 
 // The target's QEMU refuses the capability before anything is sent.
 bool lacks_userfaultfd(const Fault& fault) {
-  return fault.text.find("Postcopy is not supported") != std::string::npos ||
-         fault.text.find("serfaultfd") != std::string::npos;
+  return fault.text.contains("Postcopy is not supported") || fault.text.contains("serfaultfd");
 }
 
 }  // namespace

@@ -384,7 +384,7 @@ Followed follow_stopped(const LastRun& run, const std::string& defined_now) {
 }
 
 std::optional<std::string> why_undecided(const std::string& xml) {
-  if (xml.find(kUndecided) == std::string::npos) return std::nullopt;
+  if (!xml.contains(kUndecided)) return std::nullopt;
   return std::string(
              "its definition was changed to a backing image of the disk that it last ran "
              "on, and it is not known which is current; on its last host, ") +
@@ -410,7 +410,7 @@ std::string follow_record(const std::string& named, const std::string& recorded,
     const auto found = stated.find(one.first);
     if (found == stated.end()) return true;
     if (!last_named.empty())
-      return std::ranges::count(last_named, digest_of(one.first, found->second)) == 0;
+      return !std::ranges::contains(last_named, digest_of(one.first, found->second));
     const auto chain = chain_of(one.second);
     return std::find(chain.begin() + 1, chain.end(), location_of(found->second)) == chain.end();
   });

@@ -58,7 +58,7 @@ std::vector<NfsClient> clients_of(const proc::Mounts& mounts, const std::string&
     const bool fits = client.server.size() <= kMaxAddressBytes &&
                       client.address.size() <= kMaxAddressBytes &&
                       client.owner.size() <= kMaxNfsOwnerBytes && clients.size() < kMaxNfsClients;
-    if (client.minor_version > 0 && fits && std::ranges::count(clients, client) == 0)
+    if (client.minor_version > 0 && fits && !std::ranges::contains(clients, client))
       clients.push_back(client);
   }
   return clients;

@@ -9,7 +9,7 @@ namespace wardom {
 
 // Such as "IPMI at 192.0.2.1:623".
 inline std::string bmc_name(const BmcConfig& bmc) {
-  const bool ipv6 = bmc.address.find(':') != std::string::npos;
+  const bool ipv6 = bmc.address.contains(':');
   return (bmc.protocol == BmcProtocol::redfish ? "Redfish at https://" : "IPMI at ") +
          (ipv6 ? "[" + bmc.address + "]" : bmc.address) + ":" + std::to_string(bmc.port);
 }

@@ -36,7 +36,7 @@ bool is_missing(const std::string& path) {
 // beneath a later snapshot is still a need.
 std::string lost_data(const SavedGuest& saved, const rules::GuestChange& found,
                       const Config& config) {
-  const auto has = [&](const std::string& one) { return std::ranges::count(found.needs, one) > 0; };
+  const auto has = [&](const std::string& one) { return std::ranges::contains(found.needs, one); };
   if (const auto* host = config.find_host(saved.disks_on.value_or(""));
       host != nullptr && !has(need::make(need::kBound, std::to_string(host->id.value))))
     return "its local disks on " + host->name;
@@ -44,7 +44,7 @@ std::string lost_data(const SavedGuest& saved, const rules::GuestChange& found,
     for (const auto kind : {need::kDisk, need::kDevice, need::kVolume, need::kState})
       if (one.starts_with(kind) && !has(one)) return input::printable(one.substr(kind.size()));
   for (const auto& disk : guestxml::network_disks(saved.xml))
-    if (std::ranges::count(found.network_disks, disk) == 0) return input::printable(disk);
+    if (!std::ranges::contains(found.network_disks, disk)) return input::printable(disk);
   return {};
 }
 
@@ -243,7 +243,7 @@ class Restorer {
         name = host->name;
         auto note = host->name + " has the id of the backup's host " + input::printable(old->name) +
                     ", so rules about that host apply to it";
-        if (std::ranges::count(result_.notes, note) == 0) result_.notes.push_back(std::move(note));
+        if (!std::ranges::contains(result_.notes, note)) result_.notes.push_back(std::move(note));
       }
     }
   }
@@ -312,7 +312,7 @@ class Restorer {
       if (guest.wanted == Wanted::running && !running_.contains(guest.name)) {
         ran.insert(guest.uuid);
         if (guest.manager == Manager::wardom &&
-            std::ranges::count(listed_, guest.uuid, &rules::ListedGuest::uuid) != 0)
+            std::ranges::contains(listed_, guest.uuid, &rules::ListedGuest::uuid))
           result_.ran.push_back(guest.uuid);
       }
     std::vector<std::string> off;
@@ -352,7 +352,7 @@ Result<void> write_missing_files(const Backup& backup, bool dry_run, Restored& r
     result.written.push_back(file.path);
   }
   for (const auto& file : files_to_save(check_config(backup.files.front().content).config))
-    if (is_missing(file.path) && std::ranges::count(result.written, file.path) == 0)
+    if (is_missing(file.path) && !std::ranges::contains(result.written, file.path))
       result.notes.push_back(file.path + " is missing, and the backup does not hold it");
   return success();
 }

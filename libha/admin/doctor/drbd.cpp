@@ -68,7 +68,7 @@ CheckResult judge_drbd(const Setup& setup, const DrbdFacts& facts) {
   // One with another handler belongs to another manager.
   for (const auto& resource : facts.resources)
     if (resource.handler.empty() || drbd::has_wardoms_handler(resource) ||
-        resource.handler.find("wardom") != std::string::npos)
+        resource.handler.contains("wardom"))
       judge_resource(setup, resource, result);
   if (is_used && !facts.service_runs)
     result.fail("", "wardom-drbd does not run", "run `systemctl enable --now wardom-drbd`",

@@ -50,7 +50,7 @@ void add_node_findings(const Setup& setup, const corosync_conf::NodeList& nodes,
   for (const auto& problem : NodeMap(setup.config, setup.self, nodes).findings()) {
     auto finding = finding_of(catalogue::Speaker{setup.config, setup.self.id}.show(problem));
     finding.where = where;
-    if (std::ranges::count(result.findings, finding.what, &Finding::what) == 0)
+    if (!std::ranges::contains(result.findings, finding.what, &Finding::what))
       result.findings.push_back(std::move(finding));
   }
 }
@@ -124,7 +124,7 @@ CheckResult judge_ring(const RingFacts& ring, std::size_t hosts) {
   if (!single_link.empty())
     result.warn(listed(single_link), "only one corosync link, whose loss breaks the ring",
                 "give each node a ring0_addr and a ring1_addr in corosync.conf");
-  if (!ring.version.empty() && std::ranges::count(kTestedCorosyncs, ring.version) == 0)
+  if (!ring.version.empty() && !std::ranges::contains(kTestedCorosyncs, ring.version))
     result.warn("",
                 "Wardom is not tested with corosync " + ring.version + "; nothing is switched off",
                 "try a failover with a guest that does not matter");

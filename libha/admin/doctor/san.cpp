@@ -71,9 +71,8 @@ Queueing queueing_in(const std::string& line) {
   std::istringstream words(line);
   std::string paths, setting;
   words >> paths >> setting;
-  Queueing queueing{
-      paths != "0",
-      setting == "on" || (setting == "-" && line.find("queue_if_no_path") != std::string::npos)};
+  Queueing queueing{paths != "0",
+                    setting == "on" || (setting == "-" && line.contains("queue_if_no_path"))};
   std::istringstream(setting) >> queueing.retries;
   return queueing;
 }

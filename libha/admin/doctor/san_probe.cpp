@@ -47,7 +47,7 @@ SanFacts probe_san(const Config& config, Timeout timeout) {
   for (const auto& path : config.guests.shared_paths) {
     if (auto group = volume_group_of(path); group.empty())
       std::ranges::move(devices_at(path), std::back_inserter(devices));
-    else if (std::ranges::count(facts.groups, group) == 0)
+    else if (!std::ranges::contains(facts.groups, group))
       facts.groups.push_back(std::move(group));
   }
   if (!facts.groups.empty()) {
@@ -58,7 +58,7 @@ SanFacts probe_san(const Config& config, Timeout timeout) {
       devices.push_back(disk);
     for (const auto& mapping : devices_at("/dev/mapper"))
       if (const auto volume = proc::logical_volume_at(mapping);
-          volume && std::ranges::count(facts.groups, volume->group) != 0)
+          volume && std::ranges::contains(facts.groups, volume->group))
         facts.mappings.push_back(mapping);
   }
   // A look at a network file system could hang, and it has no device.

@@ -36,7 +36,7 @@ class Addition {
     BOOST_OUTCOME_TRY(read_ring_and_volume());
     // Until the predecessor is out of the ring, its removal checks the hosts' files.
     const bool has_old_node =
-        std::ranges::count(ring_.nodes, succession_.old_id, &corosync_conf::RingNode::id) != 0;
+        std::ranges::contains(ring_.nodes, succession_.old_id, &corosync_conf::RingNode::id);
     BOOST_OUTCOME_TRY(ring_.text,
                       or_failure(corosync_conf::without_node(ring_.text, succession_.old_id)));
     BOOST_OUTCOME_TRY(make_config());
@@ -131,7 +131,7 @@ class Addition {
 
   [[nodiscard]] bool is_free(unsigned id) const {
     return domain_.config().find_host(HostId{static_cast<std::uint16_t>(id)}) == nullptr &&
-           std::ranges::count(ring_.nodes, id, &corosync_conf::RingNode::id) == 0;
+           !std::ranges::contains(ring_.nodes, id, &corosync_conf::RingNode::id);
   }
 
   Outcome<void> choose_id() {
@@ -139,7 +139,7 @@ class Addition {
                        std::to_string(volume_.max_host_id) + "; see `wardomctl volume move`";
     if (entry_.id > volume_.max_host_id) return stop(kUsage, "--id: " + limit);
     for (unsigned id = 1; entry_.id == 0 && id <= volume_.max_host_id; ++id)
-      if (is_free(id) && std::ranges::count(volume_.slots, id, &setup::UsedSlot::id) == 0)
+      if (is_free(id) && !std::ranges::contains(volume_.slots, id, &setup::UsedSlot::id))
         entry_.id = id;
     if (entry_.id != 0) return success();
     return stop(kRefused, "no id is left that was never used: " + limit +
@@ -150,8 +150,7 @@ class Addition {
   [[nodiscard]] bool differs_from(const HostConfig& known) const {
     return (entry_.id != 0 && entry_.id != known.id.value) ||
            (!entry_.labels.empty() && !std::ranges::is_permutation(entry_.labels, known.labels)) ||
-           (!entry_.bmc.empty() &&
-            (!known.bmc || entry_.bmc.find(known.bmc->address) == std::string::npos));
+           (!entry_.bmc.empty() && (!known.bmc || !entry_.bmc.contains(known.bmc->address)));
   }
 
   Outcome<void> make_config() {

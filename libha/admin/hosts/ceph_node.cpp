@@ -117,7 +117,7 @@ Outcome<std::vector<std::string>> osds_without_noout(LocalDomain& domain, const 
   BOOST_OUTCOME_TRY(const auto ran, run_ceph(domain, host, {"osd", "dump"}));
   if (const auto map = mapping::read<CephOsdMap>(remote::parse_message(ran.out)))
     for (const auto& one : map.value().osds)
-      if (std::ranges::count(one.state, "noout") != 0) std::erase(ids, std::to_string(one.osd));
+      if (std::ranges::contains(one.state, "noout")) std::erase(ids, std::to_string(one.osd));
   return ids;
 }
 

@@ -63,7 +63,7 @@ void GuestStops::repeat_until(const std::function<bool()>& is_done) {
 
 std::vector<std::string> GuestStops::killed() const {
   auto names = ran_until_kill_;
-  std::erase_if(names, [&](const auto& name) { return std::ranges::count(running_, name) != 0; });
+  std::erase_if(names, [&](const auto& name) { return std::ranges::contains(running_, name); });
   return names;
 }
 

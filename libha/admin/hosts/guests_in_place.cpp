@@ -65,9 +65,9 @@ Outcome<std::vector<std::string>> choose_guests_to_stop(HostUpdate& progress) {
   forget_rescued_guests(status, progress);
   std::vector<std::string> uuids;
   for (const auto& guest : status.guests) {
-    const bool was_stopped = std::ranges::count(progress.stopped, guest.name) != 0;
+    const bool was_stopped = std::ranges::contains(progress.stopped, guest.name);
     const bool is_due = guest.wanted == Wanted::running && guest.owner == progress.name &&
-                        std::ranges::count(progress.in_place, guest.name) != 0;
+                        std::ranges::contains(progress.in_place, guest.name);
     if (is_due && !was_stopped) progress.stopped.push_back(guest.name);
     if (is_due || was_stopped) uuids.push_back(to_uuid(guest.uuid));
   }

@@ -97,7 +97,7 @@ Result<std::size_t> find_table_of(const std::vector<std::string>& lines, const s
   for (std::size_t begin = 0; begin < lines.size(); ++begin) {
     if (header_of(lines[begin]) != "[[host]]") continue;
     const auto own = std::span(lines).subspan(begin, end_of_host(lines, begin) - begin);
-    const auto has_name = [&](const auto& line) { return line.find(name) != std::string::npos; };
+    const auto has_name = [&](const auto& line) { return line.contains(name); };
     if (std::ranges::none_of(own, has_name)) continue;
     const auto rest = check_config(without_table(lines, begin)).config;
     if (rest.find_host(name) == nullptr && rest.hosts.size() + 1 == hosts) return begin;

@@ -21,7 +21,7 @@ Outcome<std::vector<ChangedRules>> rules_without(const std::string& host,
       const auto* value = guest.rules.if_contains(setting.key);
       if (setting.form.kind != api::ValueForm::Kind::hosts || value == nullptr) continue;
       BOOST_OUTCOME_TRY(auto names, or_failure(mapping::read<std::vector<std::string>>(*value)));
-      if (std::ranges::count(names, host) == 0) continue;
+      if (!std::ranges::contains(names, host)) continue;
       std::ranges::replace(names, host, successor);
       std::erase(names, "");
       changed.rules[setting.key] = mapping::write(names);
@@ -41,7 +41,7 @@ Outcome<void> set_rules(const std::vector<ChangedRules>& guests) {
       const auto answer = control::ask(control::kDefaultSocket, request, ctl::kProtectPatience);
       if (answer.exit_code == kDone) return std::string();
       BOOST_OUTCOME_TRY(const auto now, LocalDomain::call<api::ExportRules>({}));
-      if (std::ranges::count(now.guests, guest.uuid, &api::ExportedGuest::uuid) == 0)
+      if (!std::ranges::contains(now.guests, guest.uuid, &api::ExportedGuest::uuid))
         return std::string();
       return "the rules of " + guest.name + " are not changed: " + answer.error;
     }));

@@ -93,7 +93,7 @@ std::string why_resync_runs(const api::Status& status, const std::string& host, 
   for (const auto& guest : status.guests)
     if (const auto& copies = guest.replication;
         copies && copies->state == api::ReplicationState::catching_up &&
-        std::ranges::count(copies->hosts, host) != 0 &&
+        std::ranges::contains(copies->hosts, host) &&
         !(only_to_it && copies->current_on == std::vector{host}))
       return "a copy of the disks of " + guest.name + " is catching up";
   return {};

@@ -55,7 +55,7 @@ Outcome<std::vector<api::LeavingGuest>> await_guests_leaving(const std::string& 
       return one.owner == host && one.state == api::GuestState::migrating;
     };
     const auto now = std::chrono::steady_clock::now();
-    if (std::ranges::count(guests, "", &api::LeavingGuest::stays) != 0 ||
+    if (std::ranges::contains(guests, "", &api::LeavingGuest::stays) ||
         std::ranges::any_of(all, migrates))
       moved_at = now;
     if (guests.empty() || now - moved_at >= kObstacleLasts) return std::string();
@@ -220,7 +220,7 @@ Outcome<void> LocalDomain::check_room(const HostConfig& host, const std::string&
                                       const std::vector<std::string>& exempt) {
   BOOST_OUTCOME_TRY(const auto foreseen, call<api::AskWhatIf>({{host.name}}));
   for (const auto& guest : foreseen.guests)
-    if (!guest.to && std::ranges::count(exempt, guest.name) == 0)
+    if (!guest.to && !std::ranges::contains(exempt, guest.name))
       return stop(kRefused, "guest " + guest.name + " of " + host.name +
                                 " would find no other host: " + guest.why + "; " +
                                 (guest.do_.empty() ? "make room" : guest.do_) + "; or " +

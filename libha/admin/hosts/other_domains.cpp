@@ -40,13 +40,13 @@ Outcome<void> check_not_avoided_elsewhere(LocalDomain& domain, const HostConfig&
   domain.ssh().for_each(domains.size(), [&](std::size_t at) {
     if (domains[at].id == host.domain) return;
     for (const auto* asked : domain.config().members(domains[at].id)) {
-      if (std::ranges::count(skipped_hosts, asked->name) != 0) continue;
+      if (std::ranges::contains(skipped_hosts, asked->name)) continue;
       const auto said = domain.run(*asked, {"wardomctl", "guest", "list", "--json"}, kListedWithin);
       const auto guests =
           mapping::parse<api::ListGuests::Reply>(said ? said.value() : std::string());
       if (!guests) continue;
       for (const auto& guest : guests.value())
-        if (std::ranges::count(guest.avoids_elsewhere, host.name) != 0)
+        if (std::ranges::contains(guest.avoids_elsewhere, host.name))
           refusals[at] = input::printable(guest.name) + " is in domain " + domains[at].name +
                          " and is to avoid " + host.name + ", which would not pass to the " +
                          "successor; on " + asked->name + ", migrate it back to this domain, or " +

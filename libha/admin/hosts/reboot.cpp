@@ -21,7 +21,7 @@ bool is_rebooting() {
   const auto jobs = proc::run_child({"systemctl", "list-jobs", "--no-legend", "reboot.target",
                                      "kexec.target", "soft-reboot.target"},
                                     std::chrono::seconds{20});
-  return jobs.code == 0 && jobs.said.find(".target") != std::string::npos;
+  return jobs.code == 0 && jobs.said.contains(".target");
 }
 
 Outcome<void> change_own_maintenance(api::MaintenanceChange change) {

@@ -82,7 +82,7 @@ class Replacement {
                                            check_config(config_text).config, options_);
     std::vector<const HostConfig*> pushed_to;
     for (const auto& host : after_->config().hosts)
-      if (std::ranges::count(options_.skip, host.name) == 0) pushed_to.push_back(&host);
+      if (!std::ranges::contains(options_.skip, host.name)) pushed_to.push_back(&host);
     if (const auto reached = after_->connect(pushed_to); !reached)
       return stop(reached.error().code,
                   reached.error().message +

@@ -109,7 +109,7 @@ class DomainGuests {
 
   void take(const api::PowerDownProgress& progress) {
     for (const auto& name : progress.running)
-      if (std::ranges::count(left_, name) == 0) left_.push_back(name);
+      if (!std::ranges::contains(left_, name)) left_.push_back(name);
     std::ranges::copy(progress.killed, std::back_inserter(result_.killed));
   }
 

@@ -213,7 +213,7 @@ class Update {
         if (const auto& copies = guest.replication;
             copies && copies->state == api::ReplicationState::only_copy &&
             copies->current_on != std::vector{host.name} &&
-            std::ranges::count(copies->hosts, host.name) != 0)
+            std::ranges::contains(copies->hosts, host.name))
           return "its copy of the disks of " + guest.name + " does not catch up";
       return std::string();
     });
@@ -368,7 +368,7 @@ class Update {
                                              const HostUpdate& progress) const {
     BOOST_OUTCOME_TRY(const auto shown, LocalDomain::call<api::ShowHost>({host.name}));
     const auto is_in_place = [&](const api::LeavingGuest& guest) {
-      return std::ranges::count(progress.in_place, guest.name) != 0;
+      return std::ranges::contains(progress.in_place, guest.name);
     };
     if (shown.maintenance && shown.maintenance->on &&
         std::ranges::all_of(shown.maintenance->leaving, is_in_place))
@@ -445,11 +445,11 @@ class Update {
       const auto faults = faults_of(domain_, host);
       if (!faults) return faults.error().message;
       for (const auto& [key, text] : faults.value())
-        if (std::ranges::count(progress.known_faults, key) == 0) return "its doctor finds: " + text;
+        if (!std::ranges::contains(progress.known_faults, key)) return "its doctor finds: " + text;
       if (!progress.ceph_daemons.empty()) {
         const auto daemons = ceph_daemon_names(domain_, host);
         for (const auto& name : progress.ceph_daemons)
-          if (!daemons || std::ranges::count(daemons.value(), name) == 0)
+          if (!daemons || !std::ranges::contains(daemons.value(), name))
             return "Ceph's " + name + " does not run there any more";
       }
       if (!progress.ends_standby) return std::string();

@@ -20,7 +20,7 @@ Outcome<std::vector<const HostConfig*>> chosen_hosts(const LocalDomain& domain,
   auto hosts = options.hosts.empty() ? domain.members() : std::vector<const HostConfig*>{};
   for (const auto& name : options.hosts) {
     BOOST_OUTCOME_TRY(const auto* host, domain.member(name));
-    if (std::ranges::count(hosts, host) == 0) hosts.push_back(host);
+    if (!std::ranges::contains(hosts, host)) hosts.push_back(host);
   }
   std::ranges::stable_partition(hosts, [&](const auto* one) { return one != &domain.self(); });
   return hosts;
@@ -31,7 +31,7 @@ Outcome<void> check_no_guest_is_forgotten(const api::Status& status,
                                           const std::vector<const HostConfig*>& hosts) {
   const auto last = load_update().value_or(UpdateRecord{});
   for (const auto& earlier : last.hosts) {
-    if (std::ranges::count(hosts, earlier.name, &HostConfig::name) != 0) continue;
+    if (std::ranges::contains(hosts, earlier.name, &HostConfig::name)) continue;
     for (const auto& name : earlier.stopped)
       if (is_still_off(status, name))
         return stop(kRefused, "the last update has stopped " + name + " for the reboot of " +
@@ -55,7 +55,7 @@ void review_stopped_guests(const api::Status& status, HostUpdate& host) {
   const auto news = is_update_recent() ? kept_news() : api::UpdateNews{};
   std::vector<std::string> left_off;
   for (auto& guest : std::exchange(host.stopped, {})) {
-    const bool is_due = news.host == host.name && std::ranges::count(news.stopped, guest) != 0;
+    const bool is_due = news.host == host.name && std::ranges::contains(news.stopped, guest);
     (is_due ? host.stopped : left_off).push_back(std::move(guest));
   }
   if (!left_off.empty())

@@ -28,7 +28,7 @@ bool bmc_changes(const Config* before, const HostConfig& host,
 }
 
 bool is_skipped(const Exceptions& exceptions, const HostConfig& host) {
-  return std::ranges::count(exceptions.skipped, host.id.value) > 0;
+  return std::ranges::contains(exceptions.skipped, host.id.value);
 }
 
 // From the slots, where wardomd takes them from. That of an added host may be a removed one's.
@@ -45,7 +45,7 @@ core::BmcIdentities dmi_uuids_of(const Config* before, const Config& config) {
 
 std::string content_after(const Request& request, const HostPlan& plan, const std::string& path) {
   for (const auto& file : request.payload.files)
-    if (file.path == path && std::ranges::count(plan.writes, path) > 0) return file.content;
+    if (file.path == path && std::ranges::contains(plan.writes, path)) return file.content;
   return content_of(path).value_or("");
 }
 

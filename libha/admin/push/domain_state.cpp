@@ -15,11 +15,11 @@ using api::Status;
 constexpr double kRecoveryLastsS = 300;
 
 bool state_is(const api::Host& host, std::initializer_list<api::HostState> states) {
-  return std::ranges::count(states, host.state) != 0;
+  return std::ranges::contains(states, host.state);
 }
 
 bool among(const std::vector<unsigned>& ids, const api::Host& host) {
-  return std::ranges::count(ids, host.id.value) != 0;
+  return std::ranges::contains(ids, host.id.value);
 }
 
 // nullptr: it has none.
@@ -59,7 +59,7 @@ std::string why_hosts_unsettled(const Status& status, const Config& after,
     }
     if (auto why = why_unhealthy(host, exceptions); !why.empty()) return why;
     // Below format level 2 no host reports.
-    if (status.level > 1 && std::ranges::count(status.unreported, host.name) != 0)
+    if (status.level > 1 && std::ranges::contains(status.unreported, host.name))
       return "host " + host.name + " does not report over Corosync's ring";
   }
   return {};
@@ -80,7 +80,7 @@ std::string why_guests_unsettled(const DomainState& state, const Config& after) 
         static_cast<double>(status.now_ms.ms - recovery.first_sign.ms) < 1000 * lasts_s)
       return "the recovery of host " + recovery.host.value_or("") + " is under way";
   for (const auto& guest : status.guests)
-    if (std::ranges::count(std::array{assigned, claimed, starting, yielding}, guest.state) != 0)
+    if (std::ranges::contains(std::array{assigned, claimed, starting, yielding}, guest.state))
       return "guest " + guest.name + " is " + api::word_of(guest.state);
   for (const auto& migration : state.migrations.migrations) {
     const auto& record = migration.record;
@@ -140,7 +140,7 @@ std::vector<std::string> membership_refusals(const Status& status, const Config&
       still = "is " + api::word_of(host.state);
     else if (const auto* guest = first_guest_of(status, host.name))
       still = "owns guest " + guest->name;
-    else if (status.quorum_device && std::ranges::count(ring_nodes, host.id.value) != 0)
+    else if (status.quorum_device && std::ranges::contains(ring_nodes, host.id.value))
       still = "is in corosync.conf, so the quorum device would stop voting";
     if (still.empty()) continue;
     refusals.push_back("host " + host.name);
@@ -160,7 +160,7 @@ bool casts_vote(const Status& status) {
 std::string host_missing_for_quorum(const Status& status, const RingMembers& ring) {
   if (!casts_vote(status)) return {};
   const auto missing = std::ranges::find_if(status.hosts, [&](const api::Host& host) {
-    if (std::ranges::count(ring.nodes, host.id.value) == 0) return false;
+    if (!std::ranges::contains(ring.nodes, host.id.value)) return false;
     if (api::is_down(host.state) || host.state == api::HostState::suspect) return true;
     return ring.joined ? !ring.joined->contains(host.id.value)
                        : !api::is_alive_or_in_maintenance(host.state);

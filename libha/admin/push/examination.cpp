@@ -165,7 +165,7 @@ class Examination {
     const auto copy = running_copy(unit);
     std::set<std::string> changed;
     for (const auto& file : request_.payload.files)
-      if (std::ranges::count(plan_.writes, file.path) > 0 ||
+      if (std::ranges::contains(plan_.writes, file.path) ||
           (file.path != config_.cluster.key_file && path_exists(copy) && is_newer(file.path, copy)))
         changed.insert(file.path);
     return changed;
@@ -193,7 +193,7 @@ class Examination {
   }
 
   void look_at_stopped_host(const std::optional<Config>& before) {
-    if (std::ranges::find(plan_.restarts, kKeeperUnit) != plan_.restarts.end())
+    if (std::ranges::contains(plan_.restarts, kKeeperUnit))
       plan_.refusals.emplace_back(
           "wardom-keeper would have to restart, and without wardomd nothing tells whether that is "
           "safe; start wardomd first");

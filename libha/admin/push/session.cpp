@@ -163,7 +163,7 @@ class Session {
     std::vector<PushedHost> hosts;
     std::vector<remote::Host> asked;
     for (const auto& host : config_.hosts) {
-      const bool skipped = std::ranges::find(options_.skip, host.name) != options_.skip.end();
+      const bool skipped = std::ranges::contains(options_.skip, host.name);
       hosts.push_back({&host, skipped ? HostState::skipped : HostState::pending});
       if (!skipped) asked.push_back(remote_host(host));
     }

@@ -78,9 +78,7 @@ class Update {
       return kept.error();
     return success();
   }
-  bool writes(const std::string& path) const {
-    return std::ranges::find(plan_.writes, path) != plan_.writes.end();
-  }
+  bool writes(const std::string& path) const { return std::ranges::contains(plan_.writes, path); }
 
   // If wardom.toml was edited in place, only the daemons still have the old one.
   void remember_old_files() {

@@ -38,7 +38,7 @@ constexpr std::array<std::pair<std::string_view, Cause>, 18> kSigns{{
 
 Cause cause_of(std::string_view errors) {
   for (const auto& [sign, cause] : kSigns)
-    if (errors.find(sign) != std::string_view::npos) return cause;
+    if (errors.contains(sign)) return cause;
   return Cause::other;
 }
 

@@ -65,7 +65,7 @@ proc::Ran run_bounded(const std::vector<std::string>& argv, const Command& comma
       {.max_output = command.max_output + kMaxLoginNoiseBytes, .separate_errors = true});
 }
 
-bool started(const proc::Ran& ran) { return ran.said.find(kStartMark) != std::string::npos; }
+bool started(const proc::Ran& ran) { return ran.said.contains(kStartMark); }
 
 std::string program_of(const Command& command) {
   constexpr std::size_t kMaxWords = 3;

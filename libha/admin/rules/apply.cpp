@@ -126,7 +126,7 @@ json::object common_ground(json::object rules, json::object other) {
     json::array common;
     if (rules[key].is_array() && other[key].is_array())
       for (const auto& name : rules[key].get_array())
-        if (std::ranges::count(other[key].get_array(), name) > 0) common.push_back(name);
+        if (std::ranges::contains(other[key].get_array(), name)) common.push_back(name);
     rules[key] = std::move(common);
   }
   for (const char* key : {setting_key(Part::kTogether), setting_key(Part::kApartBy)})

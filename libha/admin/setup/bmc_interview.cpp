@@ -392,7 +392,7 @@ Outcome<std::map<std::string, std::string>> given_bmcs(const Options& options,
     const auto equals = pair.find('=');
     const std::string host(input::trim(pair.substr(0, equals)));
     const auto flag = "--bmc " + input::printable(pair);
-    if (equals == std::string::npos || std::ranges::count(names, host) == 0)
+    if (equals == std::string::npos || !std::ranges::contains(names, host))
       return stop(kUsage, flag + ": give HOST=ADDRESS, for the hosts " + joined(names));
     if (!given.emplace(host, input::trim(pair.substr(equals + 1))).second)
       return stop(kUsage, flag + ": that host is named twice");

@@ -59,7 +59,7 @@ Conclusion conclude(const Cluster& cluster, const Goal& goal, const Plan& plan,
         Finding finding{
             doctor::to_text(one.severity), check.check, {}, one.where, one.what, one.remedy};
         const bool is_unmeasured =
-            std::ranges::count(plan.unmeasured, subject_of(finding, host, cluster)) > 0;
+            std::ranges::contains(plan.unmeasured, subject_of(finding, host, cluster));
         if (!is_expected(one.id, has_watchdog, is_unmeasured))
           add_finding(std::move(finding), host, conclusion);
       }

@@ -206,7 +206,7 @@ std::string config_text(const Cluster& cluster, const Choices& choices) {
   std::string text = kHeading;
   std::vector<std::string> written;
   for (const auto& one : all) {
-    if (one.table.starts_with(kHostTable) || std::ranges::count(written, one.table) > 0) continue;
+    if (one.table.starts_with(kHostTable) || std::ranges::contains(written, one.table)) continue;
     written.push_back(one.table);
     text += (one.table == "report" ? "\n[[report]]\n" : "\n[" + one.table + "]\n") +
             lines_of_table(one.table, all);

@@ -106,7 +106,7 @@ Outcome<void> check_flags_agree(const Options& options, const std::vector<Settin
   std::vector<std::string> differing;
   const auto compare = [&](const std::string& flag, const Given& given, const std::string& has) {
     const auto line = flag + ": the file has " + (has.empty() ? "another" : input::printable(has));
-    if (given && *given != has && std::ranges::count(differing, line) == 0)
+    if (given && *given != has && !std::ranges::contains(differing, line))
       differing.push_back(line);
   };
   compare("--volume", options.volume, config.volume.path);
@@ -119,7 +119,7 @@ Outcome<void> check_flags_agree(const Options& options, const std::vector<Settin
           config.migration ? config.migration->uri : kNone);
   compare("--protect-new", options.protect_new, config.guests.protect_new ? "yes" : "no");
   const auto gets_alerts = [&](const ReportSink& sink) {
-    return sink.url == options.alerts || std::ranges::count(sink.mail_to, options.alerts) != 0;
+    return sink.url == options.alerts || std::ranges::contains(sink.mail_to, options.alerts);
   };
   if (std::ranges::none_of(config.reports, gets_alerts))
     compare("--alerts", options.alerts, config.reports.empty() ? kNone : "");

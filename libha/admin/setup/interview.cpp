@@ -30,7 +30,7 @@ std::chrono::seconds usual_l_late(const Cluster& cluster) {
 std::string default_migration_uri(const Cluster& cluster) {
   const auto all_listen_for = [&](const char* transport) {
     return cluster.all([&](const HostFacts& host) {
-      return std::ranges::count(host.libvirt_transports, transport) > 0;
+      return std::ranges::contains(host.libvirt_transports, transport);
     });
   };
   if (all_listen_for("tls")) return "qemu+tls://{name}/system";
@@ -392,7 +392,7 @@ class Interview {
         {"--mail-server", "Mail server", options_.mail_server, choices_.mail_server},
         [&](const std::string& answer) {
           auto draft = choices_;
-          draft.mail_server = answer.find("://") == std::string::npos ? "smtp://" + answer : answer;
+          draft.mail_server = !answer.contains("://") ? "smtp://" + answer : answer;
           return take(draft);
         });
   }

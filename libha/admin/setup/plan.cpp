@@ -143,7 +143,7 @@ class Planner {
       if (changes_[at].empty()) continue;
       step.calls.push_back({at, "write", boost::json::value_from(changes_[at]), kChangeTimeout});
       for (const auto& change : changes_[at])
-        if (std::ranges::count(paths, change.path) == 0) paths.push_back(change.path);
+        if (!std::ranges::contains(paths, change.path)) paths.push_back(change.path);
     }
     step.what = verb + joined(paths);
     add(std::move(step));

@@ -66,7 +66,7 @@ std::string how_id_is_lost(const Config& config, const HostConfig& self, const U
 bool has_retirement(const disk::Survey& records, HostId host) {
   return std::ranges::any_of(records.decisions, [&](const auto& decision) {
     return decision.record &&
-           std::ranges::count(decision.record->retirements, host, &Retirement::host) != 0;
+           std::ranges::contains(decision.record->retirements, host, &Retirement::host);
   });
 }
 

@@ -21,7 +21,7 @@ std::string to_text(const UpWhen& when) {
     case UpSign::port:
       break;
   }
-  const bool v6 = when.address.find(':') != std::string::npos;
+  const bool v6 = when.address.contains(':');
   return "tcp:" + (v6 ? "[" + when.address + "]" : when.address) + ":" +
          std::to_string(when.number);
 }
@@ -61,10 +61,10 @@ Result<std::vector<Item>> parse_list(const Json& given, const std::string& items
   std::vector<std::string> seen;
   for (const auto& one : given.get_array()) {
     auto word = word_in(one);
-    if (std::ranges::count(seen, word) != 0) continue;
+    if (std::ranges::contains(seen, word)) continue;
     if (seen.size() == most) return failure("has more than " + std::to_string(most) + " " + items);
     BOOST_OUTCOME_TRY(auto item, find(word));
-    if (std::ranges::count(list, item) == 0) list.push_back(std::move(item));
+    if (!std::ranges::contains(list, item)) list.push_back(std::move(item));
     seen.push_back(std::move(word));
   }
   return list;

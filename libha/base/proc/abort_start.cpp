@@ -72,7 +72,7 @@ std::string kill_remaining(const GuestId& guest) {
 
 Result<bool> abort_start(const GuestId& guest, const std::string& name,
                          const std::string& pid_dir) {
-  if (name.find('/') != std::string::npos) return failure("\"" + name + "\" is no guest's name");
+  if (name.contains('/')) return failure("\"" + name + "\" is no guest's name");
   const auto until = std::chrono::steady_clock::now() + kAbortTimeout;
   std::error_code ignored;
   bool has_met_qemu = std::filesystem::is_regular_file(pid_file_of(name, pid_dir), ignored);
@@ -86,7 +86,7 @@ Result<bool> abort_start(const GuestId& guest, const std::string& name,
 }
 
 void unblock_start(const std::string& name, const std::string& pid_dir) {
-  if (name.find('/') == std::string::npos) ::rmdir(pid_file_of(name, pid_dir).c_str());
+  if (!name.contains('/')) ::rmdir(pid_file_of(name, pid_dir).c_str());
 }
 
 }  // namespace wardom::proc

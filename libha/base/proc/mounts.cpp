@@ -23,7 +23,7 @@ bool holds(const Mount& mount, std::string_view path) {
 }  // namespace
 
 bool Mount::has_option(std::string_view option) const {
-  return options.find("," + std::string(option) + ",") != std::string::npos;
+  return options.contains("," + std::string(option) + ",");
 }
 
 std::string Mount::option(std::string_view name) const {
@@ -35,15 +35,14 @@ std::string Mount::option(std::string_view name) const {
 }
 
 bool Mount::is_network() const {
-  return std::ranges::find(kNetworkTypes, type) != kNetworkTypes.end() ||
+  return std::ranges::contains(kNetworkTypes, type) ||
          (type == "fuse" && source.starts_with("mfs#"));
 }
 
 bool Mount::is_shared() const {
   if (point == "/") return false;
   if (type == "gfs2") return !has_option("lockproto=lock_nolock");
-  if (type == "ocfs2")
-    return !has_option("heartbeat=none") || options.find(",cluster_stack=") != std::string::npos;
+  if (type == "ocfs2") return !has_option("heartbeat=none") || options.contains(",cluster_stack=");
   return is_network();
 }
 
@@ -51,12 +50,12 @@ std::string Mount::lock_keeper() const {
   if (type != "nfs" && type != "nfs4") return {};
   if (has_option("nolock") || has_option("local_lock=all") || has_option("local_lock=posix"))
     return {};
-  return type == "nfs4" || options.find(",vers=4") != std::string::npos ? "nfs4" : "nfs3";
+  return type == "nfs4" || options.contains(",vers=4") ? "nfs4" : "nfs3";
 }
 
 bool Mount::is_private() const {
   return (point == "/dev" && type == "tmpfs" && has_option("ro")) ||
-         root.find("/systemd-private-") != std::string::npos;
+         root.contains("/systemd-private-");
 }
 
 std::string unescaped(std::string_view field) {

@@ -81,7 +81,7 @@ std::optional<Option> best_option(const Draft& draft, Index from, const Refused&
       if (harm > kMostHarm * relief || worth <= 0 || (best && worth < best->worth)) continue;
       const double load = target_load(draft, guest, to);
       if (best && std::tuple(-worth, load) >= std::tuple(-best->worth, best->load)) continue;
-      if (draft.may_go(guest, to) && std::ranges::count(refused, std::pair(guest, to)) == 0)
+      if (draft.may_go(guest, to) && !std::ranges::contains(refused, std::pair(guest, to)))
         best = {guest, to, worth, load};
     }
   }

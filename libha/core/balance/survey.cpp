@@ -251,7 +251,7 @@ std::string BalanceSurvey::why_obsolete(const BalanceMove& move, Instant now) co
   if (const char* stays = why_it_stays(*entry)) return std::string("it ") + stays;
   const auto fit = capacity_.fit_hosts(now);
   for (const HostId host : {move.from, move.to}) {
-    if (std::ranges::count(fit, host, &Candidate::host) == 0)
+    if (!std::ranges::contains(fit, host, &Candidate::host))
       return host_text(host) + " is not in service";
     if (capacity_.demands().fresh(host, now) == nullptr)
       return "the figures of " + host_text(host) + " are stale";

@@ -13,8 +13,8 @@ inline std::optional<bool> ocf_boolean(std::string_view text) {
       std::to_array<std::string_view>({"1", "true", "yes", "y", "on", "True", "TRUE", "YES", "ON"});
   constexpr auto kNo = std::to_array<std::string_view>(
       {"0", "false", "no", "n", "off", "False", "FALSE", "NO", "OFF"});
-  if (std::ranges::count(kYes, text) != 0) return true;
-  if (std::ranges::count(kNo, text) != 0) return false;
+  if (std::ranges::contains(kYes, text)) return true;
+  if (std::ranges::contains(kNo, text)) return false;
   return std::nullopt;
 }
 

@@ -71,7 +71,7 @@ bool AssignRequests::may_migrate(const PleaseAssign& request, const GuestFacts* 
   });
   if (!sole || !liveness_.owned(*facts)) return false;
   if (evidence_.has(request.to))
-    return std::ranges::count(capacity_.fit_hosts(now), request.to, &Candidate::host) != 0;
+    return std::ranges::contains(capacity_.fit_hosts(now), request.to, &Candidate::host);
   // Whether that is fit is for its own decider to say.
   const auto& mine = cell_.wanted();
   const auto domain = others_.domain_of(request.to);

@@ -160,12 +160,12 @@ void BalanceRounds::order_plan(Turn& turn) {
 void BalanceRounds::advise(const BalancePlan& plan, Turn& turn) {
   const auto before = advice_ ? std::move(advice_->plan) : BalancePlan{};
   for (const auto& conflict : plan.conflicts)
-    if (std::ranges::count(before.conflicts, conflict.guests, &RuleConflict::guests) == 0)
+    if (!std::ranges::contains(before.conflicts, conflict.guests, &RuleConflict::guests))
       turn.note({Severity::warning, "balance", kNoHost, GuestId{}, RecoveryId{}, Step::none,
                  conflict.what});
   if (!survey_.in_force(turn.now.at))
     for (const auto& move : plan.moves)
-      if (std::ranges::count(before.moves, move.guest, &BalanceMove::guest) == 0)
+      if (!std::ranges::contains(before.moves, move.guest, &BalanceMove::guest))
         note_move(Severity::info, move, "should migrate " + way_text(move) + ": " + move.why, turn);
   advice_ = {self_, turn.now.wall, plan};
   advised_at_ = turn.now.at;
@@ -234,7 +234,7 @@ RecordedMove BalanceRounds::judged(const RecordedMove& recorded, BalanceHold hel
   auto one = survey_.with_result(recorded, now.wall);
   const auto& assigned = cell_.wanted().assignments;  // also those that are not read back yet
   if (!is_under_way(one) || survey_.has_begun(one.move) ||
-      std::ranges::count(assigned, one.move.guest, &Assignment::guest) != 0)
+      std::ranges::contains(assigned, one.move.guest, &Assignment::guest))
     return one;
   if (now.at - advanced_at_ >= kRoundIdleTimeout)
     return {one.move, one.round, now.wall, MoveResult::failed, "its host has not begun it in time"};

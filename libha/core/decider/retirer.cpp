@@ -48,7 +48,7 @@ void Retirer::tick(Turn& turn) {
 }
 
 void Retirer::record(const Retirement& retirement, Turn& turn) {
-  if (std::ranges::count(cell_.wanted().retirements, retirement) != 0) return;
+  if (std::ranges::contains(cell_.wanted().retirements, retirement)) return;
   auto& all = cell_.change().retirements;
   std::erase_if(all, [&](const Retirement& one) { return one.host == retirement.host; });
   all.push_back(retirement);

@@ -259,7 +259,7 @@ std::optional<Seeker> Scheduler::placement_request(GuestId guest, const GuestFac
     return request;
   // Every host that could take it has refused. Each round asks the earliest of them again.
   const bool all_tried = std::ranges::all_of(
-      fit, [&](const Candidate& one) { return std::ranges::count(request.tried, one.host) != 0; });
+      fit, [&](const Candidate& one) { return std::ranges::contains(request.tried, one.host); });
   const bool first = attempt == attempts_.end() || attempt->second.rounds == 0;
   back_off(guest, entry.name,
            all_tried ? "every fit host has refused it or not answered" : untried.why,
@@ -272,8 +272,8 @@ std::optional<Seeker> Scheduler::placement_request(GuestId guest, const GuestFac
 // For want of others, a guest that its live host has stopped starts there again, also during that
 // host's maintenance.
 bool Scheduler::returns_to_its_host(const Claim& newest, const Seeker& request, Instant now) const {
-  return failed_in_this_boot(newest) && std::ranges::count(request.tried, newest.host) == 0 &&
-         std::ranges::count(capacity_.fit_hosts(now, true), newest.host, &Candidate::host) != 0;
+  return failed_in_this_boot(newest) && !std::ranges::contains(request.tried, newest.host) &&
+         std::ranges::contains(capacity_.fit_hosts(now, true), newest.host, &Candidate::host);
 }
 
 // The same after a boot, for a guest that the shutdown of the domain has stopped. It needs room

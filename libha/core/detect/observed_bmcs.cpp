@@ -62,7 +62,7 @@ bool bmc_is_its_own(const Evidence& evidence, HostId host) {
   if (evidence.identities().of(host).state == BmcIdentity::State::verified) return true;
   const auto is_recorded = [&](bool one_boot) {
     const ObservedBmc wanted{host, pairing_of(evidence, evidence.of(host), one_boot)};
-    return std::ranges::count(evidence.observed_bmcs(), wanted) != 0;
+    return std::ranges::contains(evidence.observed_bmcs(), wanted);
   };
   return is_unverified(evidence, host) && (is_recorded(false) || is_recorded(true));
 }

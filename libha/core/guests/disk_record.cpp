@@ -16,7 +16,7 @@ std::string why_not_protected_here(const GuestEntry& request, const GuestEntry& 
   GuestEntry entry = request;
   entry.local_disks = record.local_disks;
   const auto is_same_image = [&](const std::string& one) {
-    return one.starts_with(need::kLocalImage) && std::ranges::count(record.needs, one) != 0;
+    return one.starts_with(need::kLocalImage) && std::ranges::contains(record.needs, one);
   };
   if (std::ranges::any_of(request.needs, is_same_image)) entry.needs = record.needs;
   const auto no = disks_elsewhere(entry, self);

@@ -50,9 +50,8 @@ void FailureHandler::tick(Turn& turn) {
     if (idle_.is_supervised(own) &&
         (own.failures > 0 || watched_.contains(own.guest) || guests_.failure_of(own.guest)))
       concerned.push_back(own.guest);
-  std::erase_if(watched_, [&](const auto& one) {
-    return std::ranges::find(concerned, one.first) == concerned.end();
-  });
+  std::erase_if(watched_,
+                [&](const auto& one) { return !std::ranges::contains(concerned, one.first); });
   for (const auto& guest : concerned) check_guest(*table_.find(guest), turn);
 }
 

@@ -39,7 +39,7 @@ inline GuestAct& order_act(Act act, const GuestEntry& entry, Turn& turn) {
 // Without a definition an incoming guest is transient, and libvirt deletes its TPM state when the
 // migration fails. Defining it also makes libvirt find its pool volumes. The XML is libvirt's own.
 inline bool is_defined_first(const std::string& xml) {
-  return xml.find("<tpm") != std::string::npos || xml.find(" pool=") != std::string::npos;
+  return xml.contains("<tpm") || xml.contains(" pool=");
 }
 
 inline constexpr const char* kRanAgain =

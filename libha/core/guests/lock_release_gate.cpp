@@ -37,13 +37,13 @@ void LockReleaseGate::find_records() {
     for (const auto& record : board_.table(sender).record.lock_releases) {
       if (record.host != table_.self() || sender == table_.self()) continue;
       recorded.push_back(record);
-      if (std::ranges::count(outlived, record) != 0) continue;
+      if (std::ranges::contains(outlived, record)) continue;
       const auto known = std::ranges::find(seen_, record, &Seen::record);
       found.push_back(known != seen_.end() ? *known : Seen{sender, record});
     }
   seen_ = std::move(found);
   const auto is_removed = [&](const LockRelease& record) {
-    return record.host == table_.self() && std::ranges::count(recorded, record) == 0;
+    return record.host == table_.self() && !std::ranges::contains(recorded, record);
   };
   if (std::ranges::any_of(outlived, is_removed) && board_.unknown_cell().empty())
     std::erase_if(table_.change().lock_releases, is_removed);

@@ -249,7 +249,7 @@ void MigrationQueue::begin_assigned(Turn& turn) {
     Entry& entry = found->second;
     if (is_paused(entry) || illness_of(assignment.target, entry.request)) continue;
     const auto wanted_link = entry.request.spec.link;
-    const bool asked = std::ranges::count(entry.asked_for, assignment.target) != 0 &&
+    const bool asked = std::ranges::contains(entry.asked_for, assignment.target) &&
                        (!wanted_link || assignment.link.value_or(*wanted_link) == *wanted_link);
     if (asked && migrator_.unsent() < routes_.policy().max && migrator_.can_use(assignment))
       begin(entry, assignment, turn);
@@ -392,7 +392,7 @@ void MigrationQueue::ask_decider(Turn& turn) {
     if (!entry.ask_at || turn.now.at < *entry.ask_at) continue;
     entry.ask_at = turn.now.at + kAssignRequestInterval;
     const HostId to = entry.request.to;
-    if (std::ranges::count(entry.asked_for, to) == 0) entry.asked_for.push_back(to);
+    if (!std::ranges::contains(entry.asked_for, to)) entry.asked_for.push_back(to);
     PleaseAssign please{table_.self(), me.incarnation, me.epoch, guest, entry.priority, false, to};
     if (level_ >= kSecondLevel) please.link = entry.link;
     turn.orders.asks.push_back(please);
@@ -454,7 +454,7 @@ void MigrationQueue::retry_or_fail(Entry& entry, const MigrationOutcome& outcome
     next = request.other_targets.front();
     request.other_targets.erase(request.other_targets.begin());
   }
-  const bool repeats = std::ranges::count(history.failed_on, next) != 0;
+  const bool repeats = std::ranges::contains(history.failed_on, next);
   if (next == kNoHost || (repeats && outcome.retry == Retry::elsewhere))
     return fail(entry, outcome.why, turn);
   --history.retries_left;

@@ -91,7 +91,7 @@ bool OwnTable::on_written(const CellWritten& written, Turn& turn) {
 void OwnTable::on_missing(const HostMisses& misses, Instant now) {
   missing_ = misses.names;
   std::erase_if(networks_down_,
-                [&](const auto& one) { return std::ranges::count(misses.names, one.first) == 0; });
+                [&](const auto& one) { return !std::ranges::contains(misses.names, one.first); });
   for (const auto& name : misses.names)
     if (name.starts_with(need::kInterface) || name.starts_with(need::kNetwork))
       networks_down_.try_emplace(name, NetworkDown{now});
@@ -103,7 +103,7 @@ void OwnTable::age_missing(Instant now) {
 
 const std::string* OwnTable::lost_network(const GuestEntry& entry) const {
   for (const auto& [name, down] : networks_down_)
-    if (down.lasts && std::ranges::count(entry.needs, name) != 0) return &name;
+    if (down.lasts && std::ranges::contains(entry.needs, name)) return &name;
   return nullptr;
 }
 
@@ -168,7 +168,7 @@ bool OwnTable::released_all() const {
 }
 
 bool OwnTable::trusts(const std::string& authority) const {
-  return authority.empty() || (trust_ && std::ranges::count(trust_->others, authority) != 0);
+  return authority.empty() || (trust_ && std::ranges::contains(trust_->others, authority));
 }
 
 const GuestEntry* OwnTable::find(GuestId guest) const {

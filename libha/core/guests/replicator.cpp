@@ -24,11 +24,11 @@ constexpr std::int64_t kResyncToleranceMs = 10'000;
 constexpr const char* kNeedsUpgrade = "DRBD needs format level 4; upgrade all hosts of the domain";
 
 bool has_resource(const GuestEntry& guest, const std::string& resource) {
-  return std::ranges::count(resources_of(guest), resource) != 0;
+  return std::ranges::contains(resources_of(guest), resource);
 }
 
 bool is_recorded(const GuestEntry& own, const std::string& resource) {
-  return std::ranges::count(own.replicas.resources, resource) != 0;
+  return std::ranges::contains(own.replicas.resources, resource);
 }
 
 bool is_primary_with_data(const ResourceState& one) {
@@ -37,7 +37,7 @@ bool is_primary_with_data(const ResourceState& one) {
 
 bool has_replica_on(const GuestEntry& guest, HostId host) {
   return !guest.xml.empty() && is_replicated(guest) &&
-         std::ranges::count(replica_hosts(guest), host) != 0;
+         std::ranges::contains(replica_hosts(guest), host);
 }
 
 // kNoHost: the other host has been removed from the domain.
@@ -188,7 +188,7 @@ void Replicator::record(GuestId guest, std::vector<HostId> current,
   const auto& own = *table_.find(guest);
   auto resources = resources_of(own);
   std::erase_if(resources, [&](const std::string& one) {
-    return !is_recorded(own, one) && std::ranges::count(known, one) == 0;
+    return !is_recorded(own, one) && !std::ranges::contains(known, one);
   });
   const bool changes = current != hosts_with_data(own);
   if (!changes && (current.empty() || resources == own.replicas.resources)) return;

@@ -185,7 +185,7 @@ std::vector<const GuestEntry*> Starter::unconfirmed() const {
 // Earlier releases do not mark which claims are first ones, so a doubt ends no inherited claim.
 void Starter::on_owners(const OwnersRead& read, Turn& turn) {
   const auto* own = table_.find(read.guest);
-  if (std::ranges::count(unconfirmed(), own) == 0 || own->generation != read.generation) return;
+  if (!std::ranges::contains(unconfirmed(), own) || own->generation != read.generation) return;
   auto& pending = starts_.at(read.guest);
   if (read.unreadable && pending.inherited) return;
   pending.unconfirmed = false;

@@ -28,7 +28,7 @@ void EventRules::judge(const Sample& sample, std::span<const std::string> ignore
   std::vector<NewErrors> fresh;
   const std::size_t count = std::min(sample.events.size(), kMaxSampleEvents);
   for (const FaultEvent& event : std::span{sample.events}.first(count)) {
-    if (event.kind == FaultKind::other || std::ranges::find(ignored, event.part) != ignored.end() ||
+    if (event.kind == FaultKind::other || std::ranges::contains(ignored, event.part) ||
         !is_new(sample.source, event))
       continue;
     if (event.old) {

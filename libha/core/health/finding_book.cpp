@@ -18,7 +18,7 @@ constexpr std::string_view kRelapseWords = "; this has come back soon after it e
 bool is_standing(const Finding& finding) {
   constexpr std::array kRules{kDriveFails, kReadOnly,      kPartFails,  kLinkDown,    kServiceDown,
                               kFanFailed,  kSupplyFailing, kSupplyLost, kSupplyUnused};
-  return std::ranges::find(kRules, finding.rule) != kRules.end();
+  return std::ranges::contains(kRules, finding.rule);
 }
 
 }  // namespace

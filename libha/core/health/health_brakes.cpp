@@ -36,7 +36,7 @@ void limit_evacuations(HealthRuling& ruling, const HealthRuling& before,
 void apply_brakes(HealthRuling& ruling, const HealthRuling& before, std::size_t members,
                   const HasSpareRoom& has_spare_room, const std::vector<HostId>& awaiting_repair) {
   const auto counts = [&](const HostRuling& host) {
-    return is_called_ill(host) && std::ranges::count(awaiting_repair, host.host) == 0;
+    return is_called_ill(host) && !std::ranges::contains(awaiting_repair, host.host);
   };
   const auto ill = static_cast<std::size_t>(std::ranges::count_if(ruling.hosts, counts));
   for (auto& host : ruling.hosts) {

@@ -80,8 +80,7 @@ void HostJudge::restore(const HostHealth& earlier) {
   judging::HostWide& host = state_->host;
   state_->cleared = earlier.cleared;
   for (const Finding& finding : earlier.findings)
-    if (std::ranges::find(host.ignored, finding.part) == host.ignored.end())
-      host.book.restore(finding);
+    if (!std::ranges::contains(host.ignored, finding.part)) host.book.restore(finding);
 }
 
 const std::set<std::string>& HostJudge::worked() const { return state_->host.worked; }
@@ -136,8 +135,7 @@ HostHealth HostJudge::judge(Now now) {
       continue;
     }
     s.host.book.interrupt(source.name, {s.policy, now});
-    if (std::ranges::find(s.host.ignored, source.name) == s.host.ignored.end())
-      source.pulse.judge(source.name, round);
+    if (!std::ranges::contains(s.host.ignored, source.name)) source.pulse.judge(source.name, round);
   }
   s.host.book.enter(judging::kJudgeItself, round);
   health.findings = s.host.book.findings(s.policy, now.at);

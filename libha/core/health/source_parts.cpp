@@ -69,7 +69,7 @@ void SourceParts::line_up(std::string_view source, std::span<const Part> parts, 
     std::size_t found = i;
     while (found < watches_.size() && !watches_[found].is(part)) ++found;
     if (found == watches_.size()) {
-      watches_.emplace_back(part, std::ranges::find(host.ignored, part.name) != host.ignored.end());
+      watches_.emplace_back(part, std::ranges::contains(host.ignored, part.name));
       if (host.book.adopt(source, part))
         watches_.back().recall_failure();
       else if (host.worked.contains(worked_name(part)))

@@ -38,7 +38,7 @@ bool is_removed(const Evidence& evidence, const Board& board, Instant now) {
   const auto& directory = evidence.directory();
   // A host that is being added again is heard before the directory has it.
   return board.retirements().contains(self) && !directory.empty() &&
-         std::ranges::count(directory, self) == 0 &&
+         !std::ranges::contains(directory, self) &&
          std::ranges::none_of(evidence.members(), [&](HostId host) {
            return host != self && evidence.of(host).heard(now, evidence.timing());
          });

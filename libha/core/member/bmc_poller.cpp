@@ -30,7 +30,7 @@ std::string silenced_text(const MemberEvidence& member, std::size_t device) {
 
 bool a_device_reads_off(const MemberEvidence& member) {
   return member.power.last == Power::off ||
-         std::ranges::count(member.outlets, OutletState::off, &OutletEvidence::state) != 0;
+         std::ranges::contains(member.outlets, OutletState::off, &OutletEvidence::state);
 }
 
 // An old record about a host that has not been seen yet is mostly about an earlier boot.
@@ -242,7 +242,7 @@ std::optional<Duration> BmcPoller::unresponsive_for(HostId host, const LockView&
   if (!lock.mine && !lock.backup) return std::nullopt;
   const auto since = evidence_.of(host).power.unanswered_since;
   if (!since || now - *since < kBmcUnresponsiveAfter) return std::nullopt;
-  if (std::ranges::count(settings_.with_bmc, host) == 0) return std::nullopt;
+  if (!std::ranges::contains(settings_.with_bmc, host)) return std::nullopt;
   if (host == settings_.self || peer_has_verdict(evidence_, board_, host) ||
       decider_.inquiries().contains(host))
     return std::nullopt;
@@ -264,7 +264,7 @@ LyingBmc BmcPoller::unrecorded_liar(std::uint64_t beat_number) const {
   if (liars.empty()) return {};
   if (const auto* leading = board_.leading_decision())
     std::erase_if(liars, [&](const LyingBmc& liar) {
-      return std::ranges::find(leading->lying_bmcs, liar) != leading->lying_bmcs.end();
+      return std::ranges::contains(leading->lying_bmcs, liar);
     });
   return liars.empty() ? LyingBmc{} : liars[beat_number % liars.size()];
 }

@@ -168,7 +168,7 @@ void GrantExchange::set_directory() {
   hosts.reserve(directory.size());
   for (const auto& one : directory) hosts.push_back(one.host);
   MajorityTerms terms;
-  const bool named = std::ranges::count(hosts, settings_.self) != 0;
+  const bool named = std::ranges::contains(hosts, settings_.self);
   if (named) evidence_.note_own_directory(directory_digest(directory));
   if (named && lease_.level() >= kThirdLevel)
     terms = {static_cast<std::uint32_t>(whole_ms(settings_.majority_timeout)),
@@ -299,7 +299,7 @@ Outage::Asking GrantExchange::whom_to_ask(Instant now) const {
   // host that has changed the directory since and will not answer; that host is asked all the same.
   if (board_.newest_decision().version <= lock.version) asking.unasked = dead_proposers();
   std::erase_if(asking.asked, [&](HostId host) {
-    return host == settings_.self || std::ranges::count(asking.unasked, host) != 0;
+    return host == settings_.self || std::ranges::contains(asking.unasked, host);
   });
   if (terms.directory == 0) return asking;
   for (const HostId host : asking.asked) {
@@ -320,7 +320,7 @@ std::optional<OutageLimit> GrantExchange::limit(Instant now) const {
     const auto answer = answered_.find(host);
     const bool answers =
         answer != answered_.end() && now - answer->second <= settings_.timing.feed_window / 4;
-    if ((answers || by_operator_.stays_off(host)) && std::ranges::count(unasked, host) == 0)
+    if ((answers || by_operator_.stays_off(host)) && !std::ranges::contains(unasked, host))
       unasked.push_back(host);
   }
   auto limit = outage_limit(settings_, evidence_, board_, unasked, now);

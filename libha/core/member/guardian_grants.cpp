@@ -128,7 +128,7 @@ std::vector<DefinitionStamp> GuardianGrants::next_stamps() {
 
 HostId GuardianGrants::first_missing(const Round& round, const std::vector<HostId>& unasked) const {
   const auto found = std::ranges::find_if(hosts_, [&](HostId host) {
-    return !round.replies.contains(host) && std::ranges::count(unasked, host) == 0;
+    return !round.replies.contains(host) && !std::ranges::contains(unasked, host);
   });
   return found == hosts_.end() ? kNoHost : *found;
 }

@@ -46,7 +46,7 @@ void write_bmc_facts(JournalHost& entry, const Evidence& evidence, const MemberE
 
 BootJournal still_valid(BootJournal journal, const MemberSettings& settings, Instant now) {
   std::erase_if(journal.hosts, [&](const JournalHost& one) {
-    return std::ranges::count(settings.members, one.host) == 0;
+    return !std::ranges::contains(settings.members, one.host);
   });
   // Below that level a release without a journal may have run since, and have seen a later boot.
   const bool complete = journal.level >= kFourthLevel;

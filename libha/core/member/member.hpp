@@ -134,7 +134,7 @@ class Member {
   std::optional<Maintenance> maintenance(HostId host) const { return board_.maintenance(host); }
   // By that host's table.
   bool lacks(HostId host, const std::string& need) const {
-    return std::ranges::count(board_.table(host).record.missing, need) != 0;
+    return std::ranges::contains(board_.table(host).record.missing, need);
   }
   // The host could not be told of its maintenance, so the decider keeps that for it.
   bool maintenance_is_deferred(HostId host) const {

@@ -89,7 +89,7 @@ bool Membership::is_needed(HostId former) const {
   const auto due = due_retirement(evidence_, board_, former);
   if (!due) return board_.has_last_word(former);
   const auto* leading = board_.leading_decision();
-  return leading == nullptr || std::ranges::count(leading->retirements, *due) == 0;
+  return leading == nullptr || !std::ranges::contains(leading->retirements, *due);
 }
 
 std::vector<Proposer> Membership::wanted_directory(const Decider& decider, Instant now) const {

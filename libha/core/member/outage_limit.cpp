@@ -107,7 +107,7 @@ OutageLimit outage_limit(const MemberSettings& settings, const Evidence& evidenc
         limit.absent.push_back(host);
         all = false;
       }
-    } else if (std::ranges::count(unasked, host) == 0 &&
+    } else if (!std::ranges::contains(unasked, host) &&
                !(off_counts && credibly_off_at(evidence, host, now))) {
       (present ? limit.fencing : limit.absent).push_back(host);
       all = false;

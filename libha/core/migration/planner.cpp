@@ -142,7 +142,7 @@ std::optional<Exclusion> MigrationPlanner::exclusion(HostId from, HostId to, Mig
   }
   if (!certified) return {{to, Reason::certificates}};
   if (!board_.in_directory(to)) return {{to, Reason::not_in_directory}};
-  if (std::ranges::count(fit, to, &Candidate::host) == 0) return {{to, Reason::unready}};
+  if (!std::ranges::contains(fit, to, &Candidate::host)) return {{to, Reason::unready}};
   if (const auto ill = illness(from, to, cause)) return {{to, *ill}};
   return std::nullopt;
 }
@@ -155,7 +155,7 @@ TargetPlan MigrationPlanner::plan(const TargetQuery& query, std::vector<Candidat
   std::vector<Candidate> open;
   for (const HostId host : query.to == kNoHost ? evidence_.members() : std::vector{query.to}) {
     if (host == query.from && query.to == kNoHost) continue;
-    const bool certified = std::ranges::count(query.without_certificates, host) == 0;
+    const bool certified = !std::ranges::contains(query.without_certificates, host);
     if (auto no = exclusion(query.from, host, query.cause, certified, hosts, now))
       plan.excluded.push_back(std::move(*no));
     else
@@ -252,16 +252,16 @@ Place MigrationPlanner::prefer(const Seeker& seeker, const TargetQuery& query,
     }
   };
   prefer_others_to(
-      [&](const Candidate& one) { return std::ranges::count(query.failed_on, one.host) != 0; });
+      [&](const Candidate& one) { return std::ranges::contains(query.failed_on, one.host); });
   if (const auto group = group_on(query.from, seeker, board_, capacity_); group.size() > 1)
     prefer_others_to([&](const Candidate& one) {
       const auto places = place(group, {one}, capacity_.settings().policy);
-      return std::ranges::count(places, kNoHost, &Place::target) != 0;
+      return std::ranges::contains(places, kNoHost, &Place::target);
     });
   // A guest waits for a host that it prefers or that has its group, and takes no host that is not
   // quite well instead.
-  if (std::ranges::count(seeker.rules.prefer, chosen.target) == 0 &&
-      std::ranges::count(seeker.companions, chosen.target, &Peer::host) == 0)
+  if (!std::ranges::contains(seeker.rules.prefer, chosen.target) &&
+      !std::ranges::contains(seeker.companions, chosen.target, &Peer::host))
     prefer_others_to([&](const Candidate& one) {
       return one.last_choice || one.quarantined ||
              (query.load != nullptr &&

@@ -51,9 +51,8 @@ ImageIds ImageIds::without(const ImageIds& others) const {
 }
 
 bool ImageIds::may_meet(std::string_view others) const {
-  return std::ranges::any_of(ids, [&](std::string_view id) {
-    return others.find(id.substr(1)) != std::string_view::npos;
-  });
+  return std::ranges::any_of(ids,
+                             [&](std::string_view id) { return others.contains(id.substr(1)); });
 }
 
 bool ImageIds::writes_into(const ImageIds& owner) const {

@@ -16,9 +16,8 @@ namespace {
 
 // A backing file need not stand in the XML, but it has to be waived.
 bool uses_image(const GuestEntry& entry, const DiskImage& image) {
-  return entry.xml.find(image.path + "'") != std::string::npos ||
-         entry.xml.find(image.path + '"') != std::string::npos ||
-         std::ranges::count(entry.waived, "file:" + image.path) != 0;
+  return entry.xml.contains(image.path + "'") || entry.xml.contains(image.path + '"') ||
+         std::ranges::contains(entry.waived, "file:" + image.path);
 }
 
 }  // namespace
@@ -54,7 +53,7 @@ std::string disks_forbid(const GuestEntry& own, const MigrationSpec& spec, Level
     return "storage is not copied by post-copy; use --mode pre-copy";
   for (const auto& image : own.local_disks.images)
     if (uses_image(own, image) &&
-        std::ranges::count(spec.copy_images, image.path, &DiskImage::path) == 0)
+        !std::ranges::contains(spec.copy_images, image.path, &DiskImage::path))
       return image.path + " would stay behind; if it is a backing file now, run `virsh " +
              "blockpull`; if the guest no longer uses it, `wardomctl guest protect` the guest " +
              "again without waiving it";

@@ -54,7 +54,7 @@ std::vector<HostId> hosts_with_data(const GuestEntry& entry) {
 
 bool lacks_current_copy(const GuestEntry& entry, HostId host) {
   const auto current = current_hosts(entry, entry.replicas);
-  return current && std::ranges::count(*current, host) == 0;
+  return current && !std::ranges::contains(*current, host);
 }
 
 bool has_only_copy(const GuestEntry& entry, HostId host) {
@@ -99,8 +99,8 @@ std::vector<HostId> judge_replicas(const std::vector<ResourceState>& resources,
   const auto all = [&](auto holds) { return std::ranges::all_of(resources, holds); };
   const auto any = [&](auto holds) { return std::ranges::any_of(resources, holds); };
   const bool begins = recorded.empty() && may_add && all(shows_current_copy);
-  const bool had_self = begins || std::ranges::count(recorded, self) != 0;
-  const bool had_peer = begins || std::ranges::count(recorded, peer) != 0;
+  const bool had_self = begins || std::ranges::contains(recorded, self);
+  const bool had_peer = begins || std::ranges::contains(recorded, peer);
   std::vector<HostId> current;
   if ((had_self && !any(only_peer_has_data)) || (may_add && all(is_in_sync)))
     current.push_back(self);

@@ -61,7 +61,7 @@ struct StorageFence {
     return number != other.number ? number > other.number : stage > other.stage;
   }
   bool has_store(const std::string& store) const {
-    return std::ranges::count(stores, store, &StoreKeys::store) != 0;
+    return std::ranges::contains(stores, store, &StoreKeys::store);
   }
   friend bool operator==(const StorageFence&, const StorageFence&) = default;
 };

@@ -208,7 +208,7 @@ std::vector<GuestId> Capacity::with_room(const std::vector<Seeker>& guests, Inst
 }
 
 RecoveryScene Capacity::recovery_scene(const std::vector<HostId>& lost, Instant now) const {
-  const auto gone = [&](HostId host) { return std::ranges::count(lost, host) != 0; };
+  const auto gone = [&](HostId host) { return std::ranges::contains(lost, host); };
   RecoveryScene scene{.hosts = candidates(now), .policy = placing_.policy};
   std::erase_if(scene.hosts, [&](const Candidate& host) { return gone(host.host); });
   auto groups_left = groups();
@@ -257,9 +257,9 @@ bool Capacity::is_bound_to(const GuestEntry& entry, HostId host) const {
   return std::ranges::none_of(evidence_.members(), [&](HostId other) {
     const auto labels = placing_.labels.find(other);
     const auto has_label = [&](const std::string& label) {
-      return labels != placing_.labels.end() && std::ranges::count(labels->second, label) != 0;
+      return labels != placing_.labels.end() && std::ranges::contains(labels->second, label);
     };
-    return other != host && std::ranges::count(rules.avoid, other) == 0 &&
+    return other != host && !std::ranges::contains(rules.avoid, other) &&
            std::ranges::all_of(rules.labels, has_label);
   });
 }

@@ -211,8 +211,8 @@ std::optional<bool> DeathTrials::placement_finds_room(const std::vector<Guest*>&
   std::vector<Candidate> left;
   for (std::size_t at = 0; at < hosts_.size(); ++at)
     if (!dead[at]) left.push_back(hosts_[at]);
-  return std::ranges::count(place(seekers, left, policy_, kThoroughSteps), kNoHost,
-                            &Place::target) == 0;
+  return !std::ranges::contains(place(seekers, left, policy_, kThoroughSteps), kNoHost,
+                                &Place::target);
 }
 
 // Best fit: guests with rules first, then the larger ones.

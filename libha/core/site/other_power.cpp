@@ -55,7 +55,7 @@ Instant OtherPower::due(const Device& device) const {
 Instant OtherPower::poll(const std::vector<HostId>& hosts, std::set<HostId>& sessions, Turn& turn) {
   auto next = Instant::never();
   for (auto& device : devices_) {
-    if (std::ranges::count(hosts, device.host) == 0) continue;
+    if (!std::ranges::contains(hosts, device.host)) continue;
     if (device.index == 0) sessions.insert(device.host);
     if (turn.now.at >= due(device)) {
       const auto ticket = turn.ticket();

@@ -47,7 +47,7 @@ void speak_for_domain(GuardianReply& reply, const Evidence& evidence,
     return;
   reply.directory = directory;
   for (const HostId host : dead)
-    if (slot && std::ranges::count(slot->unasked, host) != 0) reply.unasked.push_back(host);
+    if (slot && std::ranges::contains(slot->unasked, host)) reply.unasked.push_back(host);
 }
 
 HostId member_that_leaves_out(const Evidence& evidence, const Board& board) {

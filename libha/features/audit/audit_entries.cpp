@@ -52,7 +52,7 @@ const char* step_action(core::Step step) {
       Step::unplaced, Step::given,     Step::assigned,      Step::withdrawn,
       Step::starting, Step::timeout,   Step::aborted,       Step::refused,
       Step::running,  Step::unfenced,  Step::storage_fence, Step::storage_fenced};
-  return std::ranges::find(kActs, step) == kActs.end() ? nullptr : to_text(step);
+  return !std::ranges::contains(kActs, step) ? nullptr : to_text(step);
 }
 
 const char* event_action(core::Event event) {
@@ -60,7 +60,7 @@ const char* event_action(core::Event event) {
   constexpr std::array kActs{Event::guest_shut_down, Event::guest_restarted,  Event::lock_moved,
                              Event::migration_began, Event::migration_failed, Event::migration_done,
                              Event::health_action};
-  return std::ranges::find(kActs, event) == kActs.end() ? nullptr : to_text(event);
+  return !std::ranges::contains(kActs, event) ? nullptr : to_text(event);
 }
 
 const char* source_action(const core::Note& note) {

@@ -59,7 +59,7 @@ std::optional<core::Problem> pool_problem(const devices::DeviceTable& table, con
   for (const auto& row : table.rows())
     if (row.serves(key))
       functions.insert(row.device.addresses.size());
-    else if (std::ranges::count(row.pools, key) != 0)
+    else if (std::ranges::contains(row.pools, key))
       return about("device-pool/unusable"_problem, row.device.addresses[0] + " " + row.obstacle());
   return functions.size() > 1 ? std::optional(about("device-pool/mixed"_problem, ""))
                               : std::nullopt;

@@ -73,7 +73,7 @@ bool a_running_host_is_silent(const Sight& sight, const std::vector<HostId>& una
     if (state == daemon_down || state == suspect || state == isolated || state == split)
       return true;
     return state != dead && state != unknown && state != left &&
-           std::ranges::count(unasked, host.host) > 0 && host.speaks &&
+           std::ranges::contains(unasked, host.host) && host.speaks &&
            host.speaks->newest > kFirstLevel;
   });
 }
@@ -94,7 +94,7 @@ std::string runs_elsewhere(const Sight& sight, const std::vector<FoundGuest>& fo
 // Of a protected guest without an owner, the copies that may replace its record: one that runs, or
 // that of its last host. Else this host's, which the core refuses if it is from an earlier stay.
 std::vector<FoundGuest> current_copies(std::vector<FoundGuest> found, HostId last, HostId self) {
-  const bool on_last = std::ranges::find(found, last, &FoundGuest::host) != found.end();
+  const bool on_last = std::ranges::contains(found, last, &FoundGuest::host);
   std::erase_if(found, [&](const FoundGuest& one) {
     return !one.runs && one.host != (on_last ? last : self);
   });
@@ -114,7 +114,7 @@ bool groups_rule_out(const core::Member& member, const GuestEntry& entry, HostId
         found != groups.apart().end() && std::ranges::any_of(found->second, runs_there))
       return true;
   const auto companions = member.capacity().seeker(entry, entry).companions;
-  return !companions.empty() && std::ranges::count(companions, host, &core::Peer::host) == 0;
+  return !companions.empty() && !std::ranges::contains(companions, host, &core::Peer::host);
 }
 
 // A guest stays at `home` unless that is in maintenance. If it is not asked for, it also must not
@@ -163,7 +163,7 @@ Result<HostId> host_to_start_on(const Sight& sight, const core::GuestView& view,
   });
   for (const auto& no : place.rejected)
     if (wanted == kNoHost && may_be_lost && no.obstacle == core::Obstacle::replica &&
-        std::ranges::count(core::replica_hosts(view.entry), no.host) != 0)
+        std::ranges::contains(core::replica_hosts(view.entry), no.host))
       return failure(old_copy_refusal(Names(sight.config, member), view.entry, no.host));
   if (wanted == kNoHost) return failure("no host can take " + view.entry.name + ": " + why);
   return failure(name_of_host(sight, wanted) + " cannot take " + view.entry.name + ": " +
@@ -188,7 +188,7 @@ std::vector<HostId> reachable_current_hosts(const Sight& sight, const Relay& rel
 Result<HostId> host_with_old_copy(const Sight& sight, const Relay& relay,
                                   const core::GuestView& view, HostId wanted) {
   const auto& entry = view.entry;
-  if (std::ranges::count(core::replica_hosts(entry), wanted) == 0)
+  if (!std::ranges::contains(core::replica_hosts(entry), wanted))
     return failure(
         "--accept-old-copy is for a guest on DRBD, and needs --on with one of its hosts");
   if (view.owner != kNoHost && entry.wanted == Wanted::running)
@@ -248,7 +248,7 @@ auto runs_on(HostId host) {
 
 json::value no_target_called(const Config& config, const std::string& name) {
   if (config.domains.size() <= 1) return no_host(name);
-  const bool is_domain = std::ranges::count(config.domains, name, &DomainConfig::name) != 0;
+  const bool is_domain = std::ranges::contains(config.domains, name, &DomainConfig::name);
   const auto what = is_domain ? name + " is a domain; name one of its hosts"
                               : "no host of the cluster is called \"" + name + "\"";
   return api::error_reply(

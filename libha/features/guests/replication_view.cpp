@@ -27,7 +27,7 @@ api::ReplicationState replication_state(const core::GuestView& view) {
 std::vector<core::Argument> copy_arguments(const GuestEntry& guest) {
   const auto current = core::hosts_with_data(guest);
   auto stale = core::replica_hosts(guest);
-  std::erase_if(stale, [&](HostId host) { return std::ranges::count(current, host) != 0; });
+  std::erase_if(stale, [&](HostId host) { return std::ranges::contains(current, host); });
   return {{"current", current},
           {"stale", stale},
           {"since", current.empty() ? "" : to_the_second(guest.replicas.since)},
@@ -89,7 +89,7 @@ std::string missed_writes_text(const GuestEntry& guest) {
 std::string old_copy_refusal(const Names& names, const GuestEntry& guest, HostId host) {
   const auto name = names.host_text(host);
   const auto hosts = core::replica_hosts(guest);
-  if (std::ranges::count(hosts, host) == 0)
+  if (!std::ranges::contains(hosts, host))
     return guest.name + " is on DRBD, and runs only on " + joined(names.host_names(hosts), " or ");
   return guest.name + " is not started: " + names.in_text(core::why_no_current_copy(guest, host)) +
          ". If no current copy will come back, give up " + missed_writes_text(guest) +

@@ -171,7 +171,7 @@ bool can_mend(const Sight& sight, const Grouped& guest, std::vector<core::Candid
   const auto group = together.find(guest.rules.together);
   const auto parts_it = [&](HostId host) {
     return group != together.end() && group->second.size() > 1 &&
-           std::ranges::count(group->second, host, &Grouped::host) == 0;
+           !std::ranges::contains(group->second, host, &Grouped::host);
   };
   std::erase_if(hosts, [&](const core::Candidate& one) {
     return one.host == guest.host || parts_it(one.host);

@@ -96,7 +96,7 @@ class RulesPlanner {
                !indexes_.contains(other.value()))
         report(index, after_key_,
                directory_.unique_name(other.value()) + " is not protected; list it too");
-      else if (std::ranges::count(policy.after, other.value()) == 0)
+      else if (!std::ranges::contains(policy.after, other.value()))
         policy.after.push_back(other.value());
     }
   }

@@ -95,7 +95,7 @@ api::Health health_result(const Sight& sight, HostId only, bool with_plans = tru
     result.hosts.push_back(health_object(sight, view, std::move(plans[view.host])));
   }
   for (const auto& cause : judged.shared) {
-    if (only != kNoHost && std::ranges::find(cause.hosts, only) == cause.hosts.end()) continue;
+    if (only != kNoHost && !std::ranges::contains(cause.hosts, only)) continue;
     result.shared.push_back(
         {to_text(cause.component), names.host_names(cause.hosts), names.in_text(cause.what)});
   }
@@ -227,7 +227,7 @@ void add_health_problems(const Sight& sight, std::vector<core::Problem>& list) {
       view.why = summary->findings.front().what;
     const bool ill = view.reported >= HealthState::quarantined;
     const bool acted_on = view.state >= HealthState::quarantined;
-    const bool shares = std::ranges::find(explained, view.host) != explained.end();
+    const bool shares = std::ranges::contains(explained, view.host);
     if (std::max(view.state, view.reported) < HealthState::watch || (shares && !acted_on)) continue;
     // Probation as mere advice would follow every recovery.
     if (!ill && view.probation && !view.in_force && view.reported < HealthState::watch) continue;

@@ -340,8 +340,8 @@ void MigrationCheck::verify_way(const Running& check, const std::string& host_uu
   if (!check->ask.dry_run) plan.targets.resize(1);  // no retry goes to a host that was not verified
   auto uri = plan.spec.overrides.uri;
   const auto& pattern = sight.config.migration->uri;
-  const bool by_address = uri.empty() && (pattern.find("/{address}/") != std::string::npos ||
-                                          pattern.find("@{address}/") != std::string::npos);
+  const bool by_address =
+      uri.empty() && (pattern.contains("/{address}/") || pattern.contains("@{address}/"));
   if (uri.empty()) uri = libvirt_of(sight, plan.targets.front().host, false).uri;
   const auto work = [uri, host_uuid, by_address](Check& own) {
     const auto why = leads_elsewhere(uri, host_uuid, by_address, kTargetAnswerTimeout);
@@ -365,8 +365,8 @@ void MigrationCheck::measure(const Running& check) {
                        plan.spec.allow_post_copy == true && first_pass >= kTimeWorthMeasuring;
   if (!check->ask.dry_run && plan.spec.allow_post_copy != true) return estimate(check);
   // A host's name may lead over the other link.
-  const bool probes = check->ask.dry_run && pace.source != RateSource::migrations &&
-                      how.uri.find("{address}") != std::string::npos;
+  const bool probes =
+      check->ask.dry_run && pace.source != RateSource::migrations && how.uri.contains("{address}");
   const auto work = [this, decides, probes, uri = libvirt_of(sight, to, false).uri](Check& own) {
     if (own.ask.dry_run || decides)
       own.plan.size.dirty_bytes_per_second = preflight::measure_dirty_rate(site_, own.facts);

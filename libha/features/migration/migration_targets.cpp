@@ -101,7 +101,7 @@ core::TargetPlan ask_planner(const Sight& sight, GuestEntry guest,
                              std::size_t most) {
   const auto& member = sight.loop.member();
   std::erase_if(guest.needs,
-                [&](const auto& one) { return std::ranges::count(facts.copied_needs, one) != 0; });
+                [&](const auto& one) { return std::ranges::contains(facts.copied_needs, one); });
   core::TargetQuery query{guest, sight.self.id, ask.cause, ask.to, most, !facts.copy_disks.empty()};
   for (const HostId host : member.evidence().members())
     if (tls_obstacle(sight, host)) query.without_certificates.push_back(host);

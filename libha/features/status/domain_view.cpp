@@ -66,7 +66,7 @@ RenderedDomain DomainView::render(const StatusContext& sight) {
   for (auto& problem : found) rendered.problems.push_back(rated(sight, std::move(problem)));
   std::ranges::stable_sort(rendered.problems, {}, &site::Problem::severity);
   rendered.hold =
-      std::ranges::count(rendered.problems, ("volume-held"_problem).name, &site::Problem::id) > 0;
+      std::ranges::contains(rendered.problems, ("volume-held"_problem).name, &site::Problem::id);
   api::DomainFields fields{.cluster = sight.config.cluster.name,
                            .domain = sight.config.find_domain(sight.self.domain)->name,
                            .self = sight.self.name,

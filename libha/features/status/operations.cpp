@@ -87,14 +87,14 @@ std::vector<api::Operation> all_operations(const StatusContext& sight,
   auto list = sight.operations;
   const auto disarmed = member.disarmed();
   if (disarmed && disarmed->is_shutdown() &&
-      std::ranges::count(list, "domain-shutdown", &api::Operation::kind) == 0)
+      !std::ranges::contains(list, "domain-shutdown", &api::Operation::kind))
     list.push_back({kRecordedShutdown, "domain-shutdown", input::as_utf8(disarmed->by), "",
                     "guests stay off until most hosts have booted again", disarmed->since});
   for (const HostId host : member.evidence().members()) {
     const auto order = member.maintenance(host);
     if (!order) continue;
     const auto name = Names(sight).host_text(host);
-    if (std::ranges::count(list, name, &api::Operation::host) != 0) continue;
+    if (std::ranges::contains(list, name, &api::Operation::host)) continue;
     const bool reboots = is_reboot_under_way(sight, host, *order);
     const std::string kind = reboots ? "host-reboot" : "host-maintenance";
     const auto count = guests.find(host);

@@ -301,8 +301,8 @@ std::vector<api::Problem> problem_list(const std::vector<ShownProblem>& all, boo
                                        const std::string& about) {
   std::vector<api::Problem> list;
   for (const auto& one : all)
-    if (one.is_note() == notes && (about.empty() || std::ranges::count(one.hosts, about) > 0 ||
-                                   std::ranges::count(one.guests, about) > 0))
+    if (one.is_note() == notes && (about.empty() || std::ranges::contains(one.hosts, about) ||
+                                   std::ranges::contains(one.guests, about)))
       list.push_back({one.id, one.check, one.what, one.where, one.remedy, one.hosts, one.guests,
                       one.commands, one.operation});
   return list;

@@ -69,8 +69,7 @@ bool UnprotectedWatch::record_loss(const Sight& sight, HostId host, Remembered& 
   if (guests.names.empty()) return true;
   const auto* verdict = member.verdict_on(host, guests.boot);
   // A host that has only given up its lease may still run them, and is about to say so.
-  if (verdict == nullptr ||
-      std::ranges::count(sight.reports->unreported(member, now.at), host) != 0)
+  if (verdict == nullptr || std::ranges::contains(sight.reports->unreported(member, now.at), host))
     return false;
   if (const auto* recovery = loop.book().find(verdict->recovery);
       recovery != nullptr && !history::unprotected_guests(*recovery).empty())
@@ -115,7 +114,7 @@ void UnprotectedWatch::read_losses(const Sight& sight) {
     });
     auto& loss = losses_.try_emplace(recovery->id, Loss{step->host, step->at, {}}).first->second;
     for (const auto& name : names)
-      if (std::ranges::count(before[recovery->id], name) == 0) add_name(loss, name);
+      if (!std::ranges::contains(before[recovery->id], name)) add_name(loss, name);
     names_read_[recovery->id] = names;
   }
 }

@@ -46,7 +46,7 @@ std::vector<const runtime::Recovery*> recoveries_of(const Sight& sight, HostId h
 
 std::vector<const runtime::Recovery*> recoveries_of(const Sight& sight, GuestId guest) {
   return newest_recoveries(sight, [&](const auto& one) {
-    return std::ranges::find(one.steps, guest, &wire::StepMessage::guest) != one.steps.end();
+    return std::ranges::contains(one.steps, guest, &wire::StepMessage::guest);
   });
 }
 
@@ -127,7 +127,7 @@ std::optional<api::Why> about_unprotected(const StatusContext& sight, const std:
   auto problems = problem_list(all, false, name);
   if (problems.empty()) problems = problem_list(all, true, name);
   std::erase_if(problems,
-                [&](const auto& one) { return std::ranges::count(one.guests, name) == 0; });
+                [&](const auto& one) { return !std::ranges::contains(one.guests, name); });
   if (problems.empty()) return std::nullopt;
   return api::Why{name, api::WhyKind::guest,          "unprotected",
                   {},   {name + " is not protected"}, problems};

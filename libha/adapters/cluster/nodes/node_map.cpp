@@ -72,8 +72,8 @@ std::vector<const HostConfig*> hosts_at(const Config& config, const ListedNode& 
   for (const auto& address : node.addresses)
     if (canonical_address(address).empty()) named.push_back(host_named_like(config, address));
   for (const auto& host : config.hosts)
-    if (std::ranges::count(addresses, host.mgmt) > 0 ||
-        std::ranges::count(addresses, host.storage) > 0 || std::ranges::count(named, &host) > 0)
+    if (std::ranges::contains(addresses, host.mgmt) ||
+        std::ranges::contains(addresses, host.storage) || std::ranges::contains(named, &host))
       found.push_back(&host);
   return found;
 }

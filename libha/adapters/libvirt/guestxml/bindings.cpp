@@ -154,7 +154,7 @@ class BindingReader {
       if (trimmed(entry.child_value()) == "CloudStack KVM Hypervisor")
         signs += "cloudstack.apache.org";
     for (const auto& other : kManagers)
-      if (signs.find(other.in_namespace) != std::string::npos)
+      if (signs.contains(other.in_namespace))
         found_.things.push_back({LocalKind::other, Severity::blocking,
                                  need::make("manager:", other.id), "domain/metadata",
                                  std::string(other.name) +

@@ -238,13 +238,13 @@ Pooled with_placeholders(const std::string& xml, const FindPool& find_pool) {
 }
 
 std::string with_noted_placeholders(const std::string& xml) {
-  if (xml.find(kPoolNoteUri) == std::string::npos) return xml;
+  if (!xml.contains(kPoolNoteUri)) return xml;
   return with_placeholders(xml, as_noted).record;
 }
 
 std::vector<DeviceDemand> device_demands(const std::string& record) {
   pugi::xml_document doc;
-  if (record.find(kPoolNoteUri) == std::string::npos) return {};
+  if (!record.contains(kPoolNoteUri)) return {};
   const auto domain = load(doc, record, Keep::meaning);
   return domain ? demands_in(domain.value()) : std::vector<DeviceDemand>{};
 }
@@ -262,7 +262,7 @@ std::string with_devices(const std::string& record, const std::vector<ChosenDevi
 
 bool is_of_pool(pugi::xml_node device) {
   const auto devices = unbound_devices(device.parent().parent());
-  return std::ranges::count(devices, device, &PassedDevice::element) != 0;
+  return std::ranges::contains(devices, device, &PassedDevice::element);
 }
 
 std::vector<std::string> pool_needs_of(pugi::xml_node domain) {

@@ -48,7 +48,7 @@ RbdSource rbd_source(const pugi::xml_node& source) {
                   secret.attribute("uuid").as_string(secret.attribute("usage").value())};
   for (const auto& host : source.children("host")) {
     std::string name = host.attribute("name").value();
-    if (name.find(':') != std::string::npos && !name.starts_with('[')) name.insert(0, "[") += "]";
+    if (name.contains(':') && !name.starts_with('[')) name.insert(0, "[") += "]";
     if (const auto port = host.attribute("port"); port.as_uint() != 0)
       name.append(":").append(port.value());
     found.monitors.push_back(std::move(name));

@@ -23,22 +23,21 @@ constexpr auto kPlainTextElements = std::to_array<std::string_view>(
 
 bool is_free_form(pugi::xml_node element) {
   const std::string_view name = element.name();
-  return name.find(':') != std::string_view::npos || !element.attribute("xmlns").empty() ||
-         std::ranges::count(kFreeFormElements, name) > 0;
+  return name.contains(':') || !element.attribute("xmlns").empty() ||
+         std::ranges::contains(kFreeFormElements, name);
 }
 
 bool is_secret(pugi::xml_node element, pugi::xml_attribute attribute) {
   const std::string_view name = attribute.name();
   const std::string_view protocol = element.attribute("protocol").value();
   if (name == "name") return protocol.starts_with("http") || protocol.starts_with("ftp");
-  return name == "query" || name.find("passw") != std::string_view::npos ||
-         name.find("token") != std::string_view::npos;
+  return name == "query" || name.contains("passw") || name.contains("token");
 }
 
 bool is_plain(pugi::xml_node text) {
   return std::string_view(text.value()).find_first_not_of("0123456789- \t\r\n") ==
              std::string_view::npos ||
-         std::ranges::count(kPlainTextElements, std::string_view(text.parent().name())) > 0;
+         std::ranges::contains(kPlainTextElements, std::string_view(text.parent().name()));
 }
 
 }  // namespace

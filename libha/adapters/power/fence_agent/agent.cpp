@@ -39,8 +39,7 @@ std::vector<std::string> lines_of(const std::string& text) {
 }
 
 bool is_complaint(const std::string& line) {
-  return line.find("ERROR") != std::string::npos || line.starts_with("Failed") ||
-         line.starts_with("Traceback");
+  return line.contains("ERROR") || line.starts_with("Failed") || line.starts_with("Traceback");
 }
 
 // Exit code 2 alone is also what Python, argparse and shells end with on a usage error. And some
@@ -146,8 +145,7 @@ Outcome Agent::run(OutletAction action, const std::string& plug, int cancel) con
     return unknown(agent + " did not end within " + to_text(device_.timeout) + " and was killed");
   if (!ran.code) return unknown(agent + " was ended by a signal");
   if (!reads && ran.code == 0)
-    return {.error = {},
-            .switched_off = ran.said.find("Success: Powered OFF") != std::string::npos};
+    return {.error = {}, .switched_off = ran.said.contains("Success: Powered OFF")};
   if (const auto state = reads ? state_of(ran) : OutletState::unknown;
       state != OutletState::unknown)
     return {state, {}};

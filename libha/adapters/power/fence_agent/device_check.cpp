@@ -128,7 +128,7 @@ class DeviceCheck {
     std::set<std::string> given;
     const auto check_name = [&](const char* table, const std::string& name) {
       given.insert(name);
-      if (std::ranges::count(metadata.parameters, name) != 0) return;
+      if (std::ranges::contains(metadata.parameters, name)) return;
       const auto near = nearest(name, metadata.parameters);
       report(key + table + name,
              "is no parameter of " + agent + "; " +
@@ -170,7 +170,7 @@ class DeviceCheck {
 
   void check_plugs(std::size_t device, const Metadata& metadata) {
     const std::string agent = config_.power_devices[device].agent.filename();
-    const bool takes = std::ranges::count(metadata.parameters, "plug") != 0;
+    const bool takes = std::ranges::contains(metadata.parameters, "plug");
     each_outlet(device, [&](const HostConfig& host, const Outlet& outlet) {
       const auto key = "host." + host.name + ".outlets";
       const auto has = "has \"" + outlet.name + "\", but " + agent;

@@ -17,7 +17,7 @@ struct Origin {
   std::uint16_t port{kHttpsPort};
 
   std::string url_without_port() const {
-    return host.find(':') == std::string::npos ? "https://" + host : "https://[" + host + "]";
+    return !host.contains(':') ? "https://" + host : "https://[" + host + "]";
   }
   std::string url() const { return url_without_port() + ":" + std::to_string(port); }
 };

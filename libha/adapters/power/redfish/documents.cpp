@@ -145,7 +145,7 @@ std::optional<std::string> local_path(const Origin& origin, std::string_view lin
   if (!link.starts_with('/') || link.starts_with("//")) return std::nullopt;
   // With "." or ".." a path would lead elsewhere than it seems to.
   for (const char* dot : {"/.", "/%2e", "/%2E"})
-    if (link.find(dot) != std::string_view::npos) return std::nullopt;
+    if (link.contains(dot)) return std::nullopt;
   return std::string(link);
 }
 

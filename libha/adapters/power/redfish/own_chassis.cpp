@@ -12,7 +12,7 @@ namespace {
 enum class Shape : std::uint8_t { node, server, other, part };
 
 bool has_type(const Chassis& chassis, std::initializer_list<std::string_view> types) {
-  return std::ranges::count(types, chassis.type) > 0;
+  return std::ranges::contains(types, chassis.type);
 }
 
 Shape shape_of(const Chassis& chassis) {
@@ -45,7 +45,7 @@ std::vector<Chassis> own_chassis(std::vector<Chassis> linked, std::string_view s
   std::vector<Chassis> innermost;
   std::ranges::copy_if(linked, std::back_inserter(innermost), [&](const Chassis& outer) {
     return std::ranges::none_of(linked, [&](const Chassis& inner) {
-      return inner.contained_by == outer.path || std::ranges::count(outer.contains, inner.path) > 0;
+      return inner.contained_by == outer.path || std::ranges::contains(outer.contains, inner.path);
     });
   });
   return innermost.empty() ? linked : innermost;  // empty: the links go in a circle

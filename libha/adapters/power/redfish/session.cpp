@@ -53,7 +53,7 @@ bool is_token(const std::string& text) {
 // Never one that toggles the power or asks the operating system. Empty: the system has none.
 std::string reset_type(const System& system, bool on) {
   const auto allows = [&](const char* type) {
-    return system.reset_types.empty() || std::ranges::count(system.reset_types, type) > 0;
+    return system.reset_types.empty() || std::ranges::contains(system.reset_types, type);
   };
   if (!on) return allows("ForceOff") ? "ForceOff" : "";
   if (allows("On")) return "On";
@@ -126,7 +126,7 @@ Result<port::PowerState> Session::read_power() {
 Result<port::PowerState> Session::confirm_off(const System& system) {
   const auto own = read_own_chassis(system, kLateFactor * timeout_);
   if (!own) return own.error();
-  if (std::ranges::count(own.value(), port::PowerState::on, &Chassis::power) > 0)
+  if (std::ranges::contains(own.value(), port::PowerState::on, &Chassis::power))
     return port::PowerState::on;
   for (const auto& chassis : own.value())
     if (chassis.power != port::PowerState::off) return failure(chassis.doubt);

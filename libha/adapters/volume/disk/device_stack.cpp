@@ -25,7 +25,7 @@ std::vector<std::filesystem::path> devices_under(const std::string& path,
     auto whole = std::filesystem::canonical(link, error);
     if (error) return;
     if (std::filesystem::exists(whole / "partition", error)) whole = whole.parent_path();
-    if (std::ranges::count(devices, whole) == 0) devices.push_back(whole);
+    if (!std::ranges::contains(devices, whole)) devices.push_back(whole);
   };
   struct stat file{};
   const auto folder = std::filesystem::path(path).parent_path();
@@ -49,8 +49,7 @@ std::string replication_of(const std::filesystem::path& device) {
       level.starts_with("raid") && level != "raid0")
     return "a software RAID (" + name + ", " + level + ")";
   const auto mapping = word_in(device / "dm/name");
-  const bool is_leg = mapping.find("_rimage_") != std::string::npos ||
-                      mapping.find("_mimage_") != std::string::npos;
+  const bool is_leg = mapping.contains("_rimage_") || mapping.contains("_mimage_");
   return is_leg ? "a mirrored logical volume (" + mapping + ")" : "";
 }
 

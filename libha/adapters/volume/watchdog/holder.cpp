@@ -30,9 +30,7 @@ struct Candidate {
   std::int32_t pid{0};
   std::string name;
 
-  bool uses_watchdogs() const {
-    return std::ranges::find(kWatchdogUsers, name) != kWatchdogUsers.end();
-  }
+  bool uses_watchdogs() const { return std::ranges::contains(kWatchdogUsers, name); }
 };
 
 std::vector<fs::path> entries_of(const fs::path& directory) {

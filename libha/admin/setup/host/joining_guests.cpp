@@ -33,8 +33,8 @@ Result<guestdisks::GuestCopy> local_copy(const std::string& host, GuestId guest)
   BOOST_OUTCOME_TRY(const auto running, ask_virsh("list --uuid"));
   BOOST_OUTCOME_TRY(const auto saved, ask_virsh("list --uuid --all --with-managed-save"));
   auto copy = guestdisks::copy_of(host, std::move(xml));
-  copy.runs = running.find(uuid) != std::string::npos;
-  copy.saved = saved.find(uuid) != std::string::npos;
+  copy.runs = running.contains(uuid);
+  copy.saved = saved.contains(uuid);
   return copy;
 }
 

@@ -150,7 +150,7 @@ Result<VolumeView> view_volume(const std::string& path) {
   } else {
     const needs::Site site;
     const auto type = needs::PathProbe(site).look(path).mount.type;
-    if (std::ranges::count(kLocalFileSystems, type) > 0) view.local_file_system = type;
+    if (std::ranges::contains(kLocalFileSystems, type)) view.local_file_system = type;
   }
   if (view.exists && view.local_file_system.empty())
     if (auto described = describe_content(path, view); !described) return described.error();
@@ -168,7 +168,7 @@ Result<Disks> empty_disks() {
     for (const auto& link : links) {
       const auto device = fs::canonical(link, error);
       if (error || !link.filename().string().starts_with(prefix) ||
-          std::ranges::count(devices, device) > 0)
+          std::ranges::contains(devices, device))
         continue;
       devices.push_back(device);
       const auto view = view_volume(link);

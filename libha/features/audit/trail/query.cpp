@@ -117,7 +117,7 @@ ChainScan* with_newest(std::vector<ChainScan>& scans, std::size_t& budget) {
 
 Result<Query> query_from(const api::AuditRequest& request) {
   if (!request.kind.empty() &&
-      std::ranges::count(mapping::enumerators<Kind>().words, request.kind) == 0)
+      !std::ranges::contains(mapping::enumerators<Kind>().words, request.kind))
     return failure("audit: `kind` must be change, refusal, wardom, direct or trail");
   Query query{request};
   query.text = input::lower_case(request.text);

@@ -22,7 +22,7 @@ const TakenGuest* taken_by(const TracedDomain& domain, GuestId guest, DomainId f
 bool has_passed_on(const Reader& reader, const TracedDomain& domain, const GuestRecord& record) {
   const auto* decision = domain.newest_decision();
   if (decision != nullptr &&
-      std::ranges::count(decision->ceded, record.guest, &CededGuest::guest) != 0)
+      std::ranges::contains(decision->ceded, record.guest, &CededGuest::guest))
     return true;
   return std::ranges::any_of(reader.domains(), [&](const TracedDomain& other) {
     const auto* taken = taken_by(other, record.guest, domain.config->id);

@@ -139,7 +139,7 @@ Picture picture_of(const Reader& reader) {
 
 bool is_settled(const Picture& picture) {
   return std::ranges::none_of(picture, [](const DomainSeen& domain) {
-    return std::ranges::count(domain.hosts, HostState::checking, &HostSeen::state) > 0;
+    return std::ranges::contains(domain.hosts, HostState::checking, &HostSeen::state);
   });
 }
 

@@ -127,7 +127,7 @@ class DomainProblems {
     for (const auto& [record, state, held] : host.guests) {
       if (state != GuestState::lost && state != GuestState::given_up) continue;
       if (domain_.decision != nullptr &&
-          std::ranges::count(domain_.decision->seeks, record->guest) > 0)
+          std::ranges::contains(domain_.decision->seeks, record->guest))
         unplaced.push_back(record->name);
       else if (state == GuestState::lost)
         lost.push_back(record->name);

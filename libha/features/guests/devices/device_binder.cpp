@@ -19,7 +19,7 @@ std::vector<Found> parse_status_files(const std::string& folder,
        at.increment(failed)) {
     if (at->path().extension() != ".xml") continue;
     const auto text = proc::read_file(at->path()).value_or("");
-    if (auto found = text.find("hostdev") == std::string::npos ? std::nullopt : parse(text))
+    if (auto found = !text.contains("hostdev") ? std::nullopt : parse(text))
       all.push_back(std::move(*found));
   }
   std::ranges::sort(all, {}, &Found::name);
@@ -56,9 +56,8 @@ DeviceTable DeviceBinder::look() const {
 }
 
 guestxml::Pooled DeviceBinder::to_record(const std::string& definition) const {
-  const bool has_note = definition.find(guestxml::kPoolNoteUri) != std::string::npos;
-  if (!has_note && (pools_.empty() || definition.find("hostdev") == std::string::npos))
-    return {definition};
+  const bool has_note = definition.contains(guestxml::kPoolNoteUri);
+  if (!has_note && (pools_.empty() || !definition.contains("hostdev"))) return {definition};
   return look().to_record(definition);
 }
 

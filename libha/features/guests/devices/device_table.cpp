@@ -14,7 +14,7 @@ using guestxml::DeviceBus;
 using Words = std::vector<std::string>;
 
 bool has_word(const Words& words, const std::string& word) {
-  return std::ranges::count(words, word) != 0;
+  return std::ranges::contains(words, word);
 }
 
 bool share_a_word(const Words& one, const Words& other) {
@@ -164,7 +164,7 @@ guestxml::Pooled DeviceTable::to_record(const std::string& definition) const {
 std::optional<guestxml::PoolSlot> DeviceTable::find_pool(
     GuestId guest, const guestxml::DeviceSource& source,
     const std::optional<guestxml::PoolSlot>& noted) const {
-  const bool note_holds = noted && std::ranges::count(pools_, noted->pool, &HostPool::name) != 0;
+  const bool note_holds = noted && std::ranges::contains(pools_, noted->pool, &HostPool::name);
   const auto at = row_of(source);
   if (!at) {
     const auto by_model = std::ranges::find_if(pools_, [&](const HostPool& pool) {

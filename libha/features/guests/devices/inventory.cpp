@@ -154,7 +154,7 @@ std::string group_fault(const fs::path& all, const std::vector<std::string>& fun
     auto others = entries_of(all / address / "iommu_group/devices");
     std::erase_if(others, [&](const std::string& one) {
       const auto code = first_word(all / one / "class");
-      return std::ranges::count(functions, one) != 0 || code.starts_with("0x0604") ||
+      return std::ranges::contains(functions, one) || code.starts_with("0x0604") ||
              (code.starts_with("0x0600") && !is_present(all / one / "driver"));
     });
     if (!others.empty()) return "shares its IOMMU group with " + some_names(others, 3);
@@ -203,7 +203,7 @@ void add_mediated(const fs::path& all, std::vector<HostDevice>& devices) {
     const std::string parent = fs::canonical(all / uuid, missing).parent_path().filename();
     auto card = parent;
     for (auto& one : devices) {
-      if (std::ranges::count(one.addresses, parent) == 0) continue;
+      if (!std::ranges::contains(one.addresses, parent)) continue;
       one.host_use = "has mediated devices";
       if (!one.parent.empty()) card = one.parent;
     }

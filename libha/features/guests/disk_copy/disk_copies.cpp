@@ -42,7 +42,7 @@ std::vector<std::string> local_files(const needs::Site& site, std::vector<std::s
 
 bool used_by_another(const core::Member& member, GuestId guest, const std::string& path) {
   return std::ranges::any_of(member.own_table().guests, [&](const GuestEntry& own) {
-    return own.guest != guest && own.xml.find(path) != std::string::npos;
+    return own.guest != guest && own.xml.contains(path);
   });
 }
 
@@ -278,8 +278,8 @@ bool DiskCopies::is_stale_here(const GuestEntry& record, const core::Member& mem
     return own.guest == record.guest && own.holder == member.incarnation() &&
            (own.phase == GuestPhase::claimed_incoming || own.local_disks.host == self_);
   });
-  return disks.host != self_ && std::ranges::count(disks.stale, self_, &StaleCopy::host) != 0 &&
-         !arrives && std::ranges::count(copies_, record.guest, &CopyId::guest) == 0;
+  return disks.host != self_ && std::ranges::contains(disks.stale, self_, &StaleCopy::host) &&
+         !arrives && !std::ranges::contains(copies_, record.guest, &CopyId::guest);
 }
 
 void DiskCopies::find_stale(const core::Member& member) {
@@ -314,7 +314,7 @@ void DiskCopies::add_problems(const core::Member& member, Instant now,
     const auto removed = removed_.find(own.guest);
     if (removed == removed_.end() || !holds_current_images(own, self_)) continue;
     for (const auto& path : removed->second)
-      if (own.xml.find("'" + path + "'") != std::string::npos)
+      if (own.xml.contains("'" + path + "'"))
         problems.push_back(
             {"copied-image-missing"_problem, core::about_guest(own.name), {{"file", path}}});
   }

@@ -110,8 +110,8 @@ fs::path ImageStore::blank_note_of(GuestId guest) const {
 std::optional<std::string> ImageStore::start_refusal(GuestId guest, const std::string& xml) const {
   std::size_t noted = 0;
   const auto blank = unchanged_files(blank_note_of(guest), version_of, noted);
-  const auto used = std::ranges::find_if(
-      blank, [&](const std::string& path) { return xml.find(path) != std::string::npos; });
+  const auto used =
+      std::ranges::find_if(blank, [&](const std::string& path) { return xml.contains(path); });
   if (blank.size() < noted || used == blank.end()) return std::nullopt;
   return *used + " was created for a migration, and nothing has arrived in it; replace it by " +
          "the copy on the migration's source";
@@ -135,7 +135,7 @@ Result<void> ImageStore::check(const std::vector<DiskImage>& images,
     struct statvfs space{};
     if (facts.presence != needs::Presence::present || ::statvfs(folder.c_str(), &space) != 0)
       return failure("the folder of " + image.path + " is missing there; create or mount it");
-    if (std::ranges::count(ignored, image.path) != 0) continue;
+    if (std::ranges::contains(ignored, image.path)) continue;
     if (!path_is_free(image.path))
       return failure(image.path + " exists there, and is never overwritten. If it is the guest's " +
                      "disk on shared storage, list it under guests.shared_paths; if it is a " +

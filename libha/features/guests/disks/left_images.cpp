@@ -100,7 +100,7 @@ std::vector<std::string> LeftImages::all_stale() const {
 
 Result<void> LeftImages::check_return(GuestId guest, const std::vector<DiskImage>& images) const {
   for (const auto& file : read_left_files(note_of(guest)))
-    if (std::ranges::count(images, file.path, &DiskImage::path) != 0 &&
+    if (std::ranges::contains(images, file.path, &DiskImage::path) &&
         file.folder != folder_identity_of(file.path))
       return failure("the folder of " + file.path + " is not the one in which the guest has left " +
                      "a stale copy there; mount what was mounted then. If that copy is gone for " +

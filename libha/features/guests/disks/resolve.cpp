@@ -31,7 +31,7 @@ constexpr std::size_t kMaxLookupThreads = 64;
 constexpr std::size_t kMountDepth = 4;  // "/", and three directories
 
 void add_key(Disk& disk, const std::string& key) {
-  if (std::ranges::find(disk.keys, key) == disk.keys.end()) disk.keys.push_back(key);
+  if (!std::ranges::contains(disk.keys, key)) disk.keys.push_back(key);
 }
 
 void add_name(Disk& disk, const std::string& source) {

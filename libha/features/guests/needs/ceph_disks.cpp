@@ -20,7 +20,7 @@ constexpr std::chrono::seconds kRecheckInterval{60};
 constexpr std::chrono::seconds kRetryInterval{10};
 
 guestxml::RbdDisks rbd_disks_in(const std::string& xml) {
-  if (xml.find("rbd") == std::string::npos) return {};
+  if (!xml.contains("rbd")) return {};
   auto read = guestxml::rbd_disks(xml);
   return read ? std::move(read).value() : guestxml::RbdDisks{};
 }
@@ -41,7 +41,7 @@ void check_lock(const Site& site, const RbdDisk& disk, CephCheck& check) {
   if ((image.features & ceph::kExclusiveLock) == 0) return;
   const auto fact = need::make(need::kCephLock, user_of(disk));
   check.needs.push_back(fact);
-  if (std::ranges::count(check.stuck_locks, fact, &Finding::id) != 0) return;
+  if (std::ranges::contains(check.stuck_locks, fact, &Finding::id)) return;
   check.stuck_locks.push_back(ceph_finding(
       fact, disk,
       "client." + user_of(disk) + " may not blocklist, so QEMU cannot break a dead client's lock " +

@@ -18,7 +18,7 @@ bool DrbdDisks::take(const std::string& path, const std::string& resolved) {
   if (!is_drbd_device(path) && !is_drbd_device(resolved)) return false;
   if (!published_) published_ = drbd::published(site_.drbd_file);
   const auto was_recorded = [&](const api::DrbdResource& one) {
-    return std::ranges::count(recorded_, need::make(need::kDrbd, one.config.name)) != 0;
+    return std::ranges::contains(recorded_, need::make(need::kDrbd, one.config.name));
   };
   const auto* resource = drbd::resource_at(*published_, path);
   if (resource == nullptr) resource = drbd::resource_at(*published_, resolved);
@@ -30,7 +30,7 @@ bool DrbdDisks::take(const std::string& path, const std::string& resolved) {
   if (resource == nullptr ||
       (!drbd::has_wardoms_handler(resource->config) && !was_recorded(*resource)))
     return false;
-  if (std::ranges::count(resources_, resource->config.name) == 0) add(resource->config);
+  if (!std::ranges::contains(resources_, resource->config.name)) add(resource->config);
   return true;
 }
 
@@ -38,7 +38,7 @@ bool DrbdDisks::is_on_recorded_hosts(const api::DrbdConfig& resource) const {
   return std::ranges::all_of(need::names(recorded_, need::kReplicaHost), [&](const auto& id) {
     const auto member = std::ranges::find(
         site_.members, id, [](const auto& one) { return std::to_string(one.second.value); });
-    return member == site_.members.end() || std::ranges::count(resource.hosts, member->first) != 0;
+    return member == site_.members.end() || std::ranges::contains(resource.hosts, member->first);
   });
 }
 

@@ -82,7 +82,7 @@ class HostLook {
 };
 
 bool is_waived(const GuestEntry& guest, const std::string& id) {
-  return std::ranges::find(guest.waived, id) != guest.waived.end();
+  return std::ranges::contains(guest.waived, id);
 }
 
 // All that the XML names, for a guest whose needs do not fit its record.
@@ -93,7 +93,7 @@ need::Needs needs_beyond_record(const GuestEntry& guest, const guestxml::Binding
   if (!things || !need::has_kind(guest.needs, need::kChecked)) return all;
   for (const auto& thing : things.value()) {
     if (thing.severity != guestxml::Severity::blocking || is_waived(guest, thing.name) ||
-        std::ranges::count(guest.needs, need::make(need::kAccepted, thing.name)) != 0)
+        std::ranges::contains(guest.needs, need::make(need::kAccepted, thing.name)))
       continue;
     if (thing.kind == guestxml::LocalKind::secret || thing.kind == guestxml::LocalKind::pool_volume)
       all.push_back(thing.name);
@@ -121,9 +121,8 @@ need::Needs needs_before_start(const GuestEntry& guest) {
         thing.kind == guestxml::LocalKind::vtpm || thing.kind == guestxml::LocalKind::nvram;
     if (!state || thing.path.empty() || is_waived(guest, thing.name)) continue;
     const auto unmade = need::make(need::kNewState, thing.path);
-    vital.push_back(std::ranges::count(guest.needs, unmade) != 0
-                        ? unmade
-                        : need::make(need::kState, thing.path));
+    vital.push_back(
+        std::ranges::contains(guest.needs, unmade) ? unmade : need::make(need::kState, thing.path));
   }
   return vital;
 }
@@ -162,7 +161,7 @@ std::vector<std::string> missing_needs(const Site& site, const std::vector<Guest
     const auto want = [&](const std::string& need, const std::string& as) {
       // Until a changed definition is checked, its record has the need of the CPU that it had.
       const bool cpu = need.starts_with(need::kCpu);
-      if (cpu && std::ranges::count(bindings.needs, need) == 0) return;
+      if (cpu && !std::ranges::contains(bindings.needs, need)) return;
       if (told_as[need].empty())
         wanted.push_back({need, guest.name, cpu ? bindings.cpu : guestxml::CpuDefinition{}});
       told_as[need].insert(as);
@@ -170,7 +169,7 @@ std::vector<std::string> missing_needs(const Site& site, const std::vector<Guest
     for (const auto& one : guest.needs) want(one, one);
     if (need::has_kind(guest.needs, need::kRest))
       for (const auto& one : needs_beyond_record(guest, bindings))
-        if (std::ranges::count(guest.needs, one) == 0)
+        if (!std::ranges::contains(guest.needs, one))
           want(one, need::make(need::kRest, to_uuid(guest.guest)));
   }
   if (wanted.empty()) return {};

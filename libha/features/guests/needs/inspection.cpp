@@ -38,7 +38,7 @@ constexpr Duration kUnseenDeviceAgain = std::chrono::seconds{30};
 constexpr Duration kDrbdAgain = std::chrono::minutes{1};  // its hosts may change
 
 bool listed(const std::vector<std::string>& list, const std::string& word) {
-  return std::ranges::find(list, word) != list.end();
+  return std::ranges::contains(list, word);
 }
 
 std::string folder_of(const std::string& path) { return std::filesystem::path(path).parent_path(); }
@@ -139,7 +139,7 @@ class Inspector {
   }
 
   void remark(Finding finding) {
-    if (std::ranges::find(report_.remarks, finding.id, &Finding::id) == report_.remarks.end())
+    if (!std::ranges::contains(report_.remarks, finding.id, &Finding::id))
       report_.remarks.push_back(std::move(finding));
   }
 
@@ -239,7 +239,7 @@ class Inspector {
     if (path.starts_with("/dev/")) return need_device(thing);
     if (holds_data(thing.kind)) need_mount(path, facts, detected);
     if (is_state(thing)) return need_state(thing);
-    const bool disk = thing.where.find("/disk") != std::string::npos;
+    const bool disk = thing.where.contains("/disk");
     more_.push_back(need::make(disk ? need::kDisk : need::kPath, path));
     if (facts.presence == Presence::absent)
       remark(finding(thing, thing.why + ": it does not exist on this host",
@@ -302,7 +302,7 @@ class Inspector {
     if (networks.empty() && seen.empty()) return;
     for (const auto& [name, count] : guestxml::interfaces_by_network(subject_.xml))
       if (seen.contains(name) ||
-          std::ranges::count(networks, name, &guestxml::FunctionNetwork::name) != 0)
+          std::ranges::contains(networks, name, &guestxml::FunctionNetwork::name))
         vital_.push_back(need::make(need::kVirtualFunctions, name + "=" + std::to_string(count)));
   }
 

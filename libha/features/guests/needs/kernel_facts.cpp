@@ -78,7 +78,7 @@ Model pci_model(const fs::path& buses, const std::string& address) {
 // `id`: VENDOR:PRODUCT or BUS.DEVICE.
 Model usb_model(const fs::path& buses, const std::string& id) {
   const auto all = buses / "usb/devices";
-  const bool by_address = id.find('.') != std::string::npos;
+  const bool by_address = id.contains('.');
   for (const auto& name : names_in(all)) {
     auto model = model_in(all / name, "idVendor", "idProduct");
     const auto address = word_in(all / name / "busnum") + "." + word_in(all / name / "devnum");

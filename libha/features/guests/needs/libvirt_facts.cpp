@@ -220,7 +220,7 @@ std::optional<guestxml::Backing> ask_backing(const Site& site, const std::string
         owned<virStorageVolFree>(virStorageVolLookupByPath(connection, path.c_str()));
     const auto xml = volume ? text_of(virStorageVolGetXMLDesc(volume.get(), 0)) : "";
     // Of a logical volume libvirt does not read the image's header.
-    if (xml.find("'qcow2'") == std::string::npos) return std::nullopt;
+    if (!xml.contains("'qcow2'")) return std::nullopt;
     return guestxml::backing_of_volume(xml);
   };
   return exchange(site, true, question).value_or(std::nullopt);

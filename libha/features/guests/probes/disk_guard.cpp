@@ -45,7 +45,7 @@ void renew_keys(GuestDisks& known, const GuestDisks& fresh, std::size_t declared
   forget_numbers(known);
   for (std::size_t at = 0; at < std::min(declared, known.disks.size()); ++at)
     for (const auto& key : fresh.disks[at].keys)
-      if (std::ranges::count(known.disks[at].keys, key) == 0) known.disks[at].keys.push_back(key);
+      if (!std::ranges::contains(known.disks[at].keys, key)) known.disks[at].keys.push_back(key);
 }
 
 // A device that is not found is gone. A file that is not found may only be out of reach, and keeps

@@ -60,7 +60,7 @@ std::vector<core::Problem> need_problems(const std::vector<core::GuestView>& gue
       not_fenceable[why].push_back(view.entry.name);
     for (const auto& user : need::names(view.entry.needs, need::kCephLock))
       weak_users[user].push_back(view.entry.name);
-    if (std::ranges::count(view.entry.needs, need::make(need::kImageLock, "nfs3")) != 0)
+    if (std::ranges::contains(view.entry.needs, need::make(need::kImageLock, "nfs3")))
       on_nfs3.push_back(view.entry.name);
     if (need::has_kind(view.entry.needs, need::kFileSystem)) on_network.push_back(view.entry.name);
   }

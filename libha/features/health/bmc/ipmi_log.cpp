@@ -61,7 +61,7 @@ std::vector<SelEntry> sel_entries_from(IpmiLink& link, std::uint32_t id) {
   std::vector<SelEntry> entries;
   while (id != kLastSelEntry && entries.size() < kSelEntriesPerRead) {
     auto entry = sel_entry(link, id);
-    if (!entry || std::ranges::count(entries, entry->id(), &SelEntry::id) > 0) break;
+    if (!entry || std::ranges::contains(entries, entry->id(), &SelEntry::id)) break;
     id = entry->next;
     entries.push_back(std::move(*entry));
   }

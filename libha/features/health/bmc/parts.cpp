@@ -62,8 +62,7 @@ std::string clean_text(std::string_view text, std::size_t max_bytes) {
 
 bool mentions(std::string_view text, std::initializer_list<std::string_view> words) {
   const auto lower = input::lower_case(text);
-  return std::ranges::any_of(
-      words, [&](std::string_view word) { return lower.find(word) != std::string::npos; });
+  return std::ranges::any_of(words, [&](std::string_view word) { return lower.contains(word); });
 }
 
 std::string digest(std::string_view bytes) {
@@ -105,7 +104,7 @@ void make_minor(core::Part& part) {
 
 void reject(core::Sample& sample, std::string_view what) {
   auto text = clean_text(what, kMaxEvidenceBytes);
-  if (sample.rejected.size() < kMaxRejected && std::ranges::count(sample.rejected, text) == 0)
+  if (sample.rejected.size() < kMaxRejected && !std::ranges::contains(sample.rejected, text))
     sample.rejected.push_back(std::move(text));
 }
 

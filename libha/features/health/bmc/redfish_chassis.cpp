@@ -27,7 +27,7 @@ std::set<std::string> linked_paths(Resources& resources, const Json& resource, c
 }
 
 bool has_component(const Parts& parts, Component component) {
-  return std::ranges::count(parts, component, &core::Part::component) > 0;
+  return std::ranges::contains(parts, component, &core::Part::component);
 }
 
 // Services show the same hardware in up to three places, under names that need not match. The

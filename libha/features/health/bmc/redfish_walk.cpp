@@ -95,7 +95,7 @@ void RedfishWalk::read_system(const std::string& path, std::string& summary) {
     return resources_.members(value_at(system, {key}), Pace::inventory);
   };
   for (const auto& storage : members("Storage")) read_storage(storage);
-  if (std::ranges::count(sample_.parts, Component::disk, &core::Part::component) == 0 &&
+  if (!std::ranges::contains(sample_.parts, Component::disk, &core::Part::component) &&
       resources_.is_complete())
     for (const auto& controller : members("SimpleStorage")) read_simple_storage(controller);
   for (const auto& processor : members("Processors")) add({processor_part(processor, sample_)});

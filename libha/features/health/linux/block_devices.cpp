@@ -100,7 +100,7 @@ BlockDevices::BlockDevices(const Tree& tree) : mounts_(read_mounts(tree).mounts.
   add_uses(tree);
   add_btrfs_members(tree);
   // ZFS holds its drives without a sign in sysfs.
-  uses_known_ = !mounts_.empty() && std::ranges::count(mounts_, "zfs", &Mount::type) == 0;
+  uses_known_ = !mounts_.empty() && !std::ranges::contains(mounts_, "zfs", &Mount::type);
 }
 
 void BlockDevices::add_device(const Tree& tree, const std::string& name,

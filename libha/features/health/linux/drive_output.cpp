@@ -94,7 +94,7 @@ std::string part_name(std::string_view device, std::string_view type) {
 }
 
 std::string unique_name(const core::Sample& sample, const std::string& name) {
-  if (std::ranges::count(sample.parts, name, &core::Part::name) == 0) return name;
+  if (!std::ranges::contains(sample.parts, name, &core::Part::name)) return name;
   return clean(name, core::kMaxPartNameBytes / 2) + " #" + std::to_string(sample.parts.size() + 1);
 }
 

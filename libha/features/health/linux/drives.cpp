@@ -104,7 +104,7 @@ class Drives final : public port::HealthSource {
              contains(drive.open_error, "'-d ");
     });
     std::erase_if(known_, [this](const auto& entry) {
-      return std::ranges::count(drives_, entry.first, &ScannedDrive::name) == 0;
+      return !std::ranges::contains(drives_, entry.first, &ScannedDrive::name);
     });
     return true;
   }

@@ -44,7 +44,7 @@ class Edac final : public KernelSource {
       if (!tree().has(unit.files + "dimm_ce_count")) continue;  // before Linux 4.11
       const auto label = clean(tree().line(unit.files + "dimm_label"));
       const auto is_taken = [&label](const std::vector<Unit>& units) {
-        return std::ranges::find(units, label, &Unit::name) != units.end();
+        return std::ranges::contains(units, label, &Unit::name);
       };
       const bool usable = !label.empty() && !is_taken(dimms) &&
                           std::ranges::none_of(controllers_, is_taken, &Controller::units);

@@ -23,9 +23,7 @@ std::optional<std::uint64_t> to_count(std::string_view text, int base) {
   return number_from<std::uint64_t>(text, base);
 }
 
-bool contains(std::string_view text, std::string_view piece) {
-  return text.find(piece) != std::string_view::npos;
-}
+bool contains(std::string_view text, std::string_view piece) { return text.contains(piece); }
 
 bool starts_with_any(std::string_view text, std::initializer_list<std::string_view> prefixes) {
   return std::ranges::any_of(prefixes, [&](auto prefix) { return text.starts_with(prefix); });

@@ -23,7 +23,7 @@ namespace {
 bool is_on_drives(const Mount& mount) {
   constexpr std::array<std::string_view, 10> kTypes{"ext2", "ext3", "ext4", "xfs",  "btrfs",
                                                     "zfs",  "f2fs", "jfs",  "vfat", "bcachefs"};
-  return std::ranges::find(kTypes, mount.type) != kTypes.end();
+  return std::ranges::contains(kTypes, mount.type);
 }
 
 // The way to it leads through no file system that may hang, and none is mounted over it.

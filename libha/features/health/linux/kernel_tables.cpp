@@ -12,7 +12,7 @@ namespace {
 
 bool has_option(std::string_view options, std::string_view option) {
   const auto all = split(options, ",");
-  return std::ranges::find(all, option) != all.end();
+  return std::ranges::contains(all, option);
 }
 
 template <class Row>

@@ -30,7 +30,7 @@ BlockedThreads blocked_threads_of(int pid, const std::string& proc) {
     std::string switches;
     for (std::string line; std::getline(status, line);) {
       if (line.starts_with("State:\tD")) is_blocked = true;
-      if (line.find("_ctxt_switches:") != std::string::npos) switches += line;
+      if (line.contains("_ctxt_switches:")) switches += line;
     }
     if (is_blocked) blocked[thread.filename()] = switches;
   }

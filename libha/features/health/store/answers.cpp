@@ -103,8 +103,8 @@ std::vector<Series> series_called(std::vector<Series> all, const std::string& as
   const auto misfit = [&](const Series& one) {
     if (one.name == asked) return 0;
     const auto name = "/" + input::lower_case(one.name) + "/";
-    if (name.find(piece) == std::string::npos) return kNoFit;
-    return (name.find("/" + piece + "/") != std::string::npos ? 1 : 3) + (one.gone ? 1 : 0);
+    if (!name.contains(piece)) return kNoFit;
+    return (name.contains("/" + piece + "/") ? 1 : 3) + (one.gone ? 1 : 0);
   };
   int best = kNoFit - 1;
   for (const auto& one : all) best = std::min(best, misfit(one));

@@ -59,8 +59,7 @@ DriveReading drive_reading_of(const Rows& row) {
 
 bool is_drive(const core::Part& part) {
   return part.component == core::Component::disk && !part.serial.empty() &&
-         std::ranges::find(part.measures, core::metric::kRequests, &core::Measure::metric) ==
-             part.measures.end();
+         !std::ranges::contains(part.measures, core::metric::kRequests, &core::Measure::metric);
 }
 
 void add_sighting(Database& database, const DriveSighting& sighting) {

@@ -140,7 +140,7 @@ void set_open_findings(Database& database, const std::vector<Event>& findings, W
        rows.next();)
     open.insert(rows.text(0));
   for (const auto& ref : open)
-    if (std::ranges::find(findings, ref, &Event::ref) == findings.end())
+    if (!std::ranges::contains(findings, ref, &Event::ref))
       database.run(
           "UPDATE events SET ended_ms = max(at_ms, ?)"
           " WHERE kind = 'finding' AND ended_ms IS NULL AND ref = ?",

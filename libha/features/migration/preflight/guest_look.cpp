@@ -109,13 +109,13 @@ void look_at_disks(const needs::Site& site, const GuestQuestion& question, Guest
          "`wardomctl guest check " + facts.name + "` says which"});
   auto local = report.value().refusals;
   for (const auto& remark : report.value().remarks)
-    if (std::ranges::count(question.needs, need::make(need::kAccepted, remark.id)) != 0)
+    if (std::ranges::contains(question.needs, need::make(need::kAccepted, remark.id)))
       local.push_back(remark);
   needs::PathProbe probe(site);
   for (const auto& disk : disks_of(facts.xml)) {
     if (!disk.written) continue;
     const auto found = std::ranges::find_if(local, [&](const needs::Finding& one) {
-      return one.where.find("/disk[" + disk.target + "]") != std::string::npos &&
+      return one.where.contains("/disk[" + disk.target + "]") &&
              (one.kind == "file" || one.kind == "block" || one.id.starts_with(need::kVolume));
     });
     if (found != local.end())

@@ -10,7 +10,7 @@
 namespace wardom::preflight {
 
 bool refuses_shared_tpm(std::uint64_t libvirt_version, const std::string& capabilities) {
-  const auto has = [&](const char* text) { return capabilities.find(text) != std::string::npos; };
+  const auto has = [&](const char* text) { return capabilities.contains(text); };
   return core::has_capability({.libvirt = libvirt_version}, core::Capability::checks_shared_tpm) &&
          has(R"("features")") && !has(R"("cmdarg-migration")");
 }

@@ -23,14 +23,12 @@ constexpr auto kUriOptions = std::to_array<std::string_view>(
 
 bool is_made_of(std::string_view text, std::string_view marks) {
   return !text.empty() && text.size() <= kMaxUriBytes && std::ranges::all_of(text, [&](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-           marks.find(c) != std::string_view::npos;
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || marks.contains(c);
   });
 }
 
 bool is_authority(std::string_view text, std::string_view marks) {
-  return is_made_of(text, marks) && !text.starts_with('-') &&
-         text.find("@-") == std::string_view::npos;
+  return is_made_of(text, marks) && !text.starts_with('-') && !text.contains("@-");
 }
 
 }  // namespace
@@ -40,7 +38,7 @@ std::string remote_uri_fault(std::string_view uri) {
   constexpr const char* kForm = "give qemu+TRANSPORT://[USER@]%n[:PORT]/system";
   const auto scheme_end = uri.find(kSlashes);
   if (scheme_end == std::string_view::npos || !is_made_of(uri, "+:/@._-[]?=&,")) return kForm;
-  if (std::ranges::count(kSchemes, uri.substr(0, scheme_end)) == 0) return kUnknownTransport;
+  if (!std::ranges::contains(kSchemes, uri.substr(0, scheme_end))) return kUnknownTransport;
   const auto rest = uri.substr(scheme_end + kSlashes.size());
   const auto place = rest.substr(0, rest.find('?'));
   const auto slash = std::min(place.find('/'), place.size());
@@ -49,7 +47,7 @@ std::string remote_uri_fault(std::string_view uri) {
   for (auto query = rest.substr(place.size()); !query.empty();) {
     const auto option = query.substr(1, query.find('&', 1) - 1);
     const auto name = option.substr(0, option.find('='));
-    if (std::ranges::count(kUriOptions, name) == 0)
+    if (!std::ranges::contains(kUriOptions, name))
       return "the option \"" + std::string(name) + "\" is unsafe or unknown; leave it out";
     query.remove_prefix(option.size() + 1);
   }

@@ -77,7 +77,7 @@ bool take_flag(const std::string& name, Migration& migration) {
   else if (name == "--copy-storage-all")
     migration.copy_storage = true;
   else
-    return std::ranges::count(kImplied, name) != 0;
+    return std::ranges::contains(kImplied, name);
   return true;
 }
 
@@ -123,7 +123,7 @@ std::string take_option(const Option& option, const std::string& node, Migration
 void read_virsh_options(const std::string& text, const std::string& node, Migration& migration) {
   auto options = options_in(text);
   // Then it only says when to go to post-copy, which the steering decides.
-  if (std::ranges::count(options, "--timeout-postcopy", &Option::name) != 0)
+  if (std::ranges::contains(options, "--timeout-postcopy", &Option::name))
     std::erase_if(options, [](const Option& option) { return option.name == "--timeout"; });
   for (const auto& option : options)
     if (const auto fault = take_option(option, node, migration); !fault.empty())

@@ -198,7 +198,7 @@ std::string CertificateStore::foreign_file(const Files& files) const {
 bool CertificateStore::permits(const fs::path& path, mode_t of_others) const {
   struct stat found{};
   if (user_ == 0 || ::stat(path.c_str(), &found) != 0) return true;
-  const bool in_group = std::ranges::find(groups_, found.st_gid) != groups_.end();
+  const bool in_group = std::ranges::contains(groups_, found.st_gid);
   const unsigned shift = found.st_uid == user_ ? 6 : in_group ? 3 : 0;
   return (found.st_mode & of_others << shift) != 0 ||
          ::getxattr(path.c_str(), "system.posix_acl_access", nullptr, 0) > 0;
@@ -223,8 +223,7 @@ Result<fs::path> CertificateStore::write_set(const Files& files, const std::stri
     return write_failure(own_directory());
   const fs::path set = pattern;
   for (const auto& [name, content] : files) {
-    const bool secret =
-        name.ends_with("-key.pem") || content.find("PRIVATE KEY") != std::string::npos;
+    const bool secret = name.ends_with("-key.pem") || content.contains("PRIVATE KEY");
     if (auto made =
             create_file(set / name, content, secret ? 0400 : 0644, secret ? user_ : ::geteuid());
         !made)

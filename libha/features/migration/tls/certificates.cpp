@@ -141,8 +141,7 @@ bool add_alternative_names(X509* cert, const HostNames& host) {
 }
 
 void add_once(std::vector<wire::AuthorityId>& list, wire::AuthorityId id) {
-  if (list.size() < wire::kMaxAuthorities && std::ranges::find(list, id) == list.end())
-    list.push_back(id);
+  if (list.size() < wire::kMaxAuthorities && !std::ranges::contains(list, id)) list.push_back(id);
 }
 
 void narrow_validity(wire::TlsCertificates& found, const X509* cert) {

@@ -24,7 +24,7 @@ Result<TrustedAuthorities> trust_other_domains(const CertificateStore& store,
   const auto own = read_certificates(bundle);
   const auto issuers = examine(files, host).issuers;
   for (const auto& one : own)
-    if (trusted.own.empty() || std::ranges::count(issuers, one.id) != 0) trusted.own = one.pem;
+    if (trusted.own.empty() || std::ranges::contains(issuers, one.id)) trusted.own = one.pem;
   // One that is not valid would fail every migration of this host.
   for (const auto& pem : wanted) {
     const auto found = read_certificates(pem);

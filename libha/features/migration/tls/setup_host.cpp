@@ -111,7 +111,7 @@ SetupHost::Reply SetupHost::trust(const api::TlsStepRequest& request, const Cert
   auto bundle = authority.pem;
   std::size_t count = 1;
   for (const auto& old : read_certificates(files.contains(kCaFile) ? files[kCaFile] : "")) {
-    const bool needed = !old.by_wardom || std::ranges::count(request.keep, old.id) > 0;
+    const bool needed = !old.by_wardom || std::ranges::contains(request.keep, old.id);
     if (!needed || now < old.not_before || now >= old.not_after) continue;
     bundle += old.pem;
     ++count;

@@ -74,7 +74,7 @@ std::vector<wire::AuthorityId> issuers_in_use(const Replies& begun) {
   std::vector<wire::AuthorityId> all;
   for (const auto& reply : begun)
     for (const auto& id : reply.issuers)
-      if (std::ranges::count(all, id) == 0) all.push_back(id);
+      if (!std::ranges::contains(all, id)) all.push_back(id);
   return all;
 }
 

@@ -56,7 +56,7 @@ void GuestStops::on_state(const port::GuestState& state, WallTime earliest, Wall
   }
   const auto& own = loop_.member().own_table().guests;
   if (state.state == port::RunState::absent &&
-      std::ranges::find(own, state.guest, &GuestEntry::guest) == own.end())
+      !std::ranges::contains(own, state.guest, &GuestEntry::guest))
     return forget(state.guest);
   if (found != stops_.end()) {
     const auto resumed = std::exchange(found->second.resumed, std::nullopt);

@@ -24,7 +24,7 @@ void StepReplay::on_members(const std::vector<HostId>& daemons, Instant now) {
   bool first = true;  // of those that stayed
   for (const HostId host : daemons) {
     if (host == self) continue;
-    const bool known = std::ranges::find(members_, host) != members_.end();
+    const bool known = std::ranges::contains(members_, host);
     ++(known ? stayed : joined);
     if (known && host < self) first = false;
   }
