@@ -51,7 +51,7 @@ def released_build(source):
         return Path(named)
     build = source.with_name("build")
     # Released commits were built with Debian's compiler. They have -Werror, and newer libraries
-    # warn of more. Only -w overrides it from here. Their tests need Catch2 2, which Debian 13 lacks.
+    # warn of more. Only -w overrides it from here. Their tests need Catch2 2; Debian 13 has 3.
     cmake = [REPOSITORY / "scripts/toolchain", "cmake", "--", "cmake"]
     subprocess.run([*cmake, "--preset", "release", "-B", build, "-DCMAKE_CXX_FLAGS=-w",
                     "-DCMAKE_CXX_COMPILER=/usr/bin/g++", "-DWARDOM_TESTS=OFF", "-Wno-author",
