@@ -10,6 +10,9 @@ if(NOT minimum OR CMAKE_CXX_COMPILER_VERSION VERSION_LESS minimum)
           "(`scripts/toolchain --help` says how), remove ${CMAKE_BINARY_DIR}, and configure again.")
 endif()
 
+# Defaults of Debian's GCC that others lack. A package of debug symbols needs the id.
+add_link_options(LINKER:--as-needed,--build-id)
+
 # A timeout must not grow when the wall clock is set back. A libstdc++ that was configured for a
 # glibc before 2.30, as conda-forge's is, waits by that clock unless it is told of the newer calls.
 include(CheckCXXSymbolExists)

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import os
+import platform
 import shlex
 import subprocess
 import sys
@@ -31,9 +33,12 @@ def make_released_package() -> None:
     source = upgrade.released_source(COMMIT)
     require(source, f"case upgrade needs commit {COMMIT}; run `git fetch --unshallow`")
     progress(f"packaging {COMMIT}")
+    # dpkg-shlibdeps must find Debian's libstdc++ first, also where the loader prefers a newer one.
+    libraries = {"LD_LIBRARY_PATH": f"/lib/{platform.machine()}-linux-gnu"}
     subprocess.run([upgrade.REPOSITORY / "scripts/toolchain", "cmake", "--",
                     source / "scripts/package", "--as-built", "--no-console", "--out", PACKAGES,
-                    "--build", upgrade.released_build(source)], check=True)
+                    "--build", upgrade.released_build(source)],
+                   env=os.environ | libraries, check=True)
 
 
 def ask(host: Machine, *words: str):

@@ -115,7 +115,9 @@ def initramfs(path: Path, root: Path, init: Path, programs: list[Path],
     for program in programs:
         archive.add(f"bin/{program.name}", stripped(program))
     for library in sorted(set().union(*(libraries(p) for p in [init, *programs]))):
-        archive.add(library[1:], Path(library).resolve().read_bytes())
+        # The image has no ld.so.cache, by which a compiler's own folder would be found.
+        place = library[1:] if library.startswith("/lib") else f"lib/{Path(library).name}"
+        archive.add(place, Path(library).resolve().read_bytes())
     modules = modules_in_order(root)
     for module in modules:
         archive.add(f"mod/{module.stem}", module_bytes(module))
