@@ -8,6 +8,8 @@ namespace wardom::core {
 namespace {
 
 constexpr Duration kAwaitedStoreInterval = std::chrono::seconds{1};
+// In a longer time, an offer could be withdrawn and made again.
+constexpr Duration kOfferUnreadAtMost = std::chrono::seconds{1};
 // For a store that cannot even be looked up. One that is silent is known to be within 30 s.
 constexpr Duration kStoreProbeTimeout = std::chrono::seconds{45};
 
@@ -45,6 +47,13 @@ const DiskWait* LateWrites::awaited_store(GuestId guest, Instant now) const {
   return wait->writes == DiskWait::Writes::sent && answers_another ? nullptr : wait;
 }
 
+bool LateWrites::has_certain_offer(GuestId guest, Instant now) const {
+  return std::ranges::any_of(table_.board().members(), [&](HostId host) {
+    return store_offer(host, guest, now) == StoreOffer::current &&
+           !table_.board().table(host).in_doubt();
+  });
+}
+
 bool LateWrites::stores_answered(GuestId guest, Instant ended) const {
   const auto& answered = guests_.disks().answered;
   return !probes_stores_ || (answered.contains(guest) && answered.at(guest) == ended);
@@ -64,13 +73,25 @@ bool LateWrites::awaits_stores(GuestId guest, WriteDrain& drain, bool& writes_la
   drain.probed = true;
   if (awaited_store(guest, now) != nullptr) {
     count_from(now + kAwaitedStoreInterval);  // the store may answer at any time before that
+    drain.store_silent = true;
     return true;
   }
-  // Without the volume this host would not have seen the withdrawal of the offer that it counts by.
   const auto* wait = guests_.store_wait(guest);
-  if (wait != nullptr && wait->writes == DiskWait::Writes::sent && storage_failed_ > drain.gone)
-    count_from(now);
-  return false;
+  const bool by_offer = wait != nullptr && wait->writes == DiskWait::Writes::sent;
+  // This host may have missed the withdrawal of an offer, or the moment when the store returned.
+  const bool lacked_volume = (by_offer || drain.store_silent) && storage_failed_ > drain.gone;
+  const bool left_unread =
+      drain.offers_in_doubt && (!by_offer || now - *drain.offers_in_doubt > kOfferUnreadAtMost);
+  if (lacked_volume || left_unread) count_from(now);
+  drain.store_silent = by_offer;
+  if (!by_offer || has_certain_offer(guest, now)) {
+    drain.offers_in_doubt.reset();
+    return false;
+  }
+  // Every write of a table is announced before it is read, so this alone does not restart the wait.
+  if (!drain.offers_in_doubt) drain.offers_in_doubt = now;
+  drain.next = now + inquiry_interval(evidence_.timing());
+  return true;
 }
 
 void LateWrites::add_pending_write(const GuestEntry& own, std::vector<Problem>& list,

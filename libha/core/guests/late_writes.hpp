@@ -20,7 +20,10 @@ struct WriteDrain {
   Instant next{gone};   // when to evaluate it again
   // Its end, less Evidence::stalled_for(). Known after the next own heartbeat.
   std::optional<Instant> until{};
-  bool probed{false};  // the state of its stores is known
+  bool probed{false};        // the state of its stores is known
+  bool store_silent{false};  // to this host, when it was last evaluated
+  // Since then each offer that it counts by stands in a table whose newest write is unread.
+  std::optional<Instant> offers_in_doubt{};
 };
 
 // Another host's word that it reaches a guest's stores. stale: it could not withdraw it now.
@@ -65,6 +68,7 @@ class LateWrites {
   // This host has writes queued for it, or it answers no host, and may have received some.
   // nullptr: none.
   const DiskWait* awaited_store(GuestId guest, Instant now) const;
+  bool has_certain_offer(GuestId guest, Instant now) const;
   bool stores_answered(GuestId guest, Instant ended) const;
 
   const Evidence& evidence_;

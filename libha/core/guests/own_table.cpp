@@ -114,6 +114,10 @@ bool OwnTable::has_network_down(const GuestEntry& entry) const {
 
 void OwnTable::record_resources() {
   if (offers_ && *offers_ != cell_.wanted().offers) cell_.change().offers = *offers_;
+  // An earlier daemon's word that it reaches a store, which this one does not watch yet.
+  const auto is_of_store = [](const std::string& one) { return one.starts_with(need::kReaches); };
+  if (!offers_ && std::ranges::any_of(cell_.wanted().offers, is_of_store))
+    std::erase_if(cell_.change().offers, is_of_store);
   if (missing_ && *missing_ != cell_.wanted().missing) cell_.change().missing = *missing_;
   if (link_mib_ && *link_mib_ != cell_.wanted().link_mib) cell_.change().link_mib = *link_mib_;
   if (owner_fence_ && owner_fence_ != content().owner_fence)

@@ -67,6 +67,58 @@ TEST_CASE_METHOD(GuestsRig, "drain_restarts_after_any_lapse_of_the_offers", "[la
   CHECK(drain.gone >= now());
 }
 
+TEST_CASE_METHOD(GuestsRig, "drain_restarts_if_the_store_returns_while_this_host_lacks_the_volume",
+                 "[late_writes]") {
+  SECTION("another host reached it") { stored[kPeer].offers = {"reaches:" + to_uuid(kWeb)}; }
+  SECTION("none did") {}
+  load();
+  guests.on_disks({{{kWeb, DiskWait{"nbd://filer:10809"}}}});
+  WriteDrain drain{now()};
+  bool writes_late = false;
+  hear_peer();
+  late_writes.awaits_stores(kWeb, drain, writes_late, now());
+  pass(seconds{60});
+  late_writes.on_storage_failed(now());
+  guests.on_disks({});
+  CHECK_FALSE(late_writes.awaits_stores(kWeb, drain, writes_late, now()));
+  CHECK(drain.gone == now());
+
+  // The store has answered since, so a later lapse hides nothing.
+  pass(seconds{1});
+  late_writes.on_storage_failed(now());
+  CHECK_FALSE(late_writes.awaits_stores(kWeb, drain, writes_late, now()));
+  CHECK(drain.gone == now() - seconds{1});
+}
+
+TEST_CASE_METHOD(GuestsRig, "unread_table_may_hold_the_withdrawal_of_an_offer", "[late_writes]") {
+  stored[kPeer].offers = {"reaches:" + to_uuid(kWeb)};
+  load();
+  guests.on_disks({{{kWeb, DiskWait{"nbd://filer:10809"}}}});
+  WriteDrain drain{now()};
+  const auto waits = [&] {
+    bool writes_late = false;
+    hear_peer();
+    return late_writes.awaits_stores(kWeb, drain, writes_late, now());
+  };
+  REQUIRE_FALSE(waits());
+  const auto began = drain.gone;
+  pass(seconds{5});
+  board.promise(kPeer, {}, {}, sequence.next());
+  CHECK(waits());
+  bool restarts = true;
+  SECTION("it is read soon, and the offer stands") {
+    restarts = false;
+    read();
+  }
+  SECTION("it is read late") {
+    pass(seconds{5});
+    read();
+  }
+  SECTION("the store answers this host first") { guests.on_disks({}); }
+  CHECK_FALSE(waits());
+  CHECK(drain.gone == (restarts ? now() : began));
+}
+
 TEST_CASE_METHOD(GuestsRig, "restart_waits_after_a_kill_by_the_keeper_or_a_storage_failure",
                  "[late_writes]") {
   load();

@@ -45,6 +45,14 @@ TEST_CASE_METHOD(GuestsRig, "table_writes_that_keep_failing_are_a_problem", "[ow
   CHECK(problems_of(table).empty());
 }
 
+TEST_CASE_METHOD(GuestsRig, "restarted_daemon_withdraws_its_offers_of_stores", "[own_table]") {
+  stored[kSelf].offers = {"bridge:br0", "reaches:" + to_uuid(kWeb)};
+  load();
+  table.record_resources();
+  write();
+  CHECK(stored[kSelf].offers == std::vector<std::string>{"bridge:br0"});
+}
+
 TEST_CASE_METHOD(GuestsRig, "failed_table_write_is_retried_after_a_pause", "[own_table]") {
   load();
   table.on_offers({{"bridge:br0"}});

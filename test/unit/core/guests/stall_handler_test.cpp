@@ -114,6 +114,19 @@ TEST_CASE_METHOD(StallRig, "offer_of_a_silent_host_counts_for_nothing", "[stall_
   CHECK(entry().parting);
 }
 
+TEST_CASE_METHOD(StallRig, "guest_is_not_stopped_while_its_host_keeps_losing_the_volume",
+                 "[stall_handler]") {
+  begin();
+  peer_reaches(true);
+  while (wait.waited < 2 * policy.stall_after) {
+    late_writes.on_storage_failed(now());
+    stall_for(ready.late_writes / 2);
+  }
+  CHECK_FALSE(entry().parting);
+  stall_for(ready.late_writes);
+  CHECK(entry().parting);
+}
+
 TEST_CASE_METHOD(StallRig, "common_stall_may_end_later_on_this_host", "[stall_handler]") {
   begin();
   peer_reaches(false);
