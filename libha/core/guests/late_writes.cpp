@@ -26,7 +26,8 @@ StoreOffer LateWrites::store_offer(HostId host, GuestId guest, Instant now) cons
       !need::reaches_stores(table_.board().table(host).record.offers, guest))
     return StoreOffer::none;
   const auto* member = evidence_.find(host);
-  const bool current = member != nullptr && updates_its_table(*member, now, evidence_.timing());
+  const bool current = member != nullptr && table_.board().table(host).known() &&
+                       updates_its_table(*member, now, evidence_.timing());
   return current ? StoreOffer::current : StoreOffer::stale;
 }
 

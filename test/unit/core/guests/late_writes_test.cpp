@@ -48,6 +48,16 @@ TEST_CASE_METHOD(GuestsRig, "offer_ends_the_wait_for_a_store_only_while_its_host
   CHECK(late_writes.awaits_stores(kWeb, drain, writes_late, now()));
 }
 
+TEST_CASE_METHOD(GuestsRig, "offer_in_an_unreadable_table_is_stale", "[late_writes]") {
+  stored[kPeer].offers = {"reaches:" + to_uuid(kWeb)};
+  load();
+  hear_peer();
+  REQUIRE(late_writes.store_offer(kPeer, kWeb, now()) == StoreOffer::current);
+  pass(milliseconds{1});
+  damage_table(kPeer);
+  CHECK(late_writes.store_offer(kPeer, kWeb, now()) == StoreOffer::stale);
+}
+
 TEST_CASE_METHOD(GuestsRig, "drain_restarts_after_any_lapse_of_the_offers", "[late_writes]") {
   stored[kPeer].offers = {"reaches:" + to_uuid(kWeb)};
   load();
