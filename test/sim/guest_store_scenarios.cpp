@@ -57,4 +57,20 @@ TEST_CASE("a_write_that_cannot_be_taken_back_keeps_its_guest_down") {
   CHECK(site.within(ms(25000), [&] { return site.d.runner(site.d.guests[1].id) != nullptr; }));
 }
 
+// Another host may have withdrawn its offer of the store meanwhile, and made it again.
+TEST_CASE("a_stall_of_wardomd_restarts_the_wait_for_a_last_write") {
+  constexpr Duration kStall = ms(2200);           // too short for the volume to count as failed
+  const auto phase = ms(GENERATE(0, 500, 1000));  // of the slow reads
+  for_seeds(3, [&](std::uint64_t seed) {
+    StalledStore site(seed);
+    const auto runs = [&] { return site.d.runner(site.d.guests[2].id) != nullptr; };
+    site.stall(2, ms(90000));
+    REQUIRE(site.within(ms(30000), [&] { return !runs(); }));
+    site.run_for(kLate / 2 + phase);
+    site.strike_now(FaultKind::daemon_hang, 2, kStall);
+    CHECK_FALSE(site.within(kStall + kLate, runs));
+    CHECK(site.within(ms(5000), runs));
+  });
+}
+
 }  // namespace wardom::sim::guest_store_cases

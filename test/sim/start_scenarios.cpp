@@ -136,4 +136,22 @@ TEST_CASE("a_guest_that_waits_for_an_image_lock_can_be_unprotected") {
   CHECK(site.runner() == nullptr);
 }
 
+// A host that neither decides nor is the backup begins to watch the slots at another's death.
+TEST_CASE("another_hosts_death_does_not_delay_the_restart_of_a_crashed_guest") {
+  const auto phase = ms(GENERATE(0, 500, 1000));  // of the slow reads
+  for_seeds(kStartSeeds, [&](std::uint64_t seed) {
+    Site site(fast_options(seed, 4, 4));
+    site.bring_up_guests(1, ms(15000) + phase);
+    auto& bystander = *site.d.hosts[2];
+    REQUIRE_FALSE(site.owns_lock(2));
+    REQUIRE_FALSE(bystander.loop->member().lock(bystander.loop->now().at).backup);
+    site.strike_now(FaultKind::power_cut, 3, ms(60000));
+    site.run_for(ms(2000));
+    const auto guest = site.d.guests[2].id;
+    site.d.stop_qemu(bystander, guest, port::StopCause::crashed);
+    REQUIRE(site.d.runner(guest) == nullptr);
+    CHECK(site.within(kLate / 2, [&] { return site.d.runner(guest) != nullptr; }));
+  });
+}
+
 }  // namespace wardom::sim::starts_cases

@@ -80,10 +80,10 @@ bool LateWrites::awaits_stores(GuestId guest, WriteDrain& drain, bool& writes_la
   const auto* wait = guests_.store_wait(guest);
   const bool by_offer = wait != nullptr && wait->writes == DiskWait::Writes::sent;
   // This host may have missed the withdrawal of an offer, or the moment when the store returned.
-  const bool lacked_volume = (by_offer || drain.store_silent) && storage_failed_ > drain.gone;
+  const bool unobserved = (by_offer || drain.store_silent) && unobserved_ > drain.gone;
   const bool left_unread =
       drain.offers_in_doubt && (!by_offer || now - *drain.offers_in_doubt > kOfferUnreadAtMost);
-  if (lacked_volume || left_unread) count_from(now);
+  if (unobserved || left_unread) count_from(now);
   drain.store_silent = by_offer;
   if (!by_offer || has_certain_offer(guest, now)) {
     drain.offers_in_doubt.reset();

@@ -40,7 +40,10 @@ class LateWrites {
         probes_stores_(probes_stores) {}
 
   // The volume does not serve this host, so the guests' storage may not either.
-  void on_storage_failed(Instant now) { storage_failed_ = now; }
+  void on_storage_failed(Instant now) { storage_failed_ = unobserved_ = now; }
+  // Until now no wait was evaluated, although the storage may work: wardomd has stalled, or waits
+  // for a newer read of the volume.
+  void on_unobserved(Instant now) { unobserved_ = now; }
   bool storage_failed_within(Duration time, Instant now) const {
     return storage_failed_ && now - *storage_failed_ < time;
   }
@@ -77,6 +80,7 @@ class LateWrites {
   const KillList& kill_list_;
   const bool probes_stores_;
   std::optional<Instant> storage_failed_;
+  std::optional<Instant> unobserved_;
 };
 
 }  // namespace wardom::core

@@ -62,7 +62,7 @@ void Target::tick(bool volume_ok, std::optional<Duration> isolated, Turn& turn) 
   commands_.follow_volume(volume_ok, turn.now.at);
 
   // Nothing else is done without the volume and the own table.
-  if (!volume_ok) return late_writes_.on_storage_failed(turn.now.at);
+  if (!volume_ok) return late_writes_.on_unobserved(turn.now.at);
   if (table_.me().incarnation.is_none() || !ensure_loaded(turn)) return;
   acting_ = true;
 

@@ -147,6 +147,8 @@ class Target {
     health_.own.on_machine_stops();
   }
   void on_volume_lacking(HostId host, Turn& turn) { migrator_.on_volume_lacking(host, turn); }
+  void on_storage_failed(Instant now) { late_writes_.on_storage_failed(now); }
+  void on_daemon_stalled(Instant now) { late_writes_.on_unobserved(now); }
   // No live migration goes on for longer.
   void hurry_moves(Instant until) { queue_.hurry(until); }
   // The domain has reached this format level.

@@ -165,6 +165,7 @@ void Member::resume_after_stall(Turn& turn) {
   evidence_.on_stall(now, {});
   decider_->others().on_stall(now, {});
   isolation_->on_stall();
+  target_->on_daemon_stalled(now);
   scheduler_->mark_dirty();
   turn.note(host_note(Severity::warning, "beats", settings_.self,
                       "this wardomd was stalled for " +
@@ -203,10 +204,12 @@ void Member::run_guests(const Groups& groups, bool acting, Turn& turn) {
   target_->keep_level(level());
   if (const auto& fence = decider_->storage().owner_fence()) target_->on_owner_fence(*fence);
   for (const HostId host : grants_->hosts_on_grants(now)) target_->on_volume_lacking(host, turn);
-  if (lease_->released())
+  if (lease_->released()) {
     target_->give_all_up(lease_->may_relinquish(now) && volume_->reads_ok(now), turn);
-  else
+  } else {
+    if (volume_->has_failed(now)) target_->on_storage_failed(now);
     target_->tick(acting, isolation_->expired(now), turn);
+  }
   // After the target, which may just have given up the last guest.
   shutdown_->tick(beats_->beats_sent(), turn);
   // After the decider and the target, whose answers to this host's operators need no ring.

@@ -17,6 +17,11 @@ constexpr int kDoubtfulReads = 3;
 // cause: a block that has gone bad at rest is reported before it is needed.
 constexpr Duration kScrubInterval = std::chrono::seconds{4};
 
+// At the slow pace, reads have failed once the newest is older than this.
+Duration seldom_read_limit(const Timing& timing) {
+  return seldom_read_interval(timing) + volume_patience(timing);
+}
+
 }  // namespace
 
 void VolumePoller::abandon_reads() {
@@ -111,8 +116,7 @@ void VolumePoller::set_pace(const LockView& lock, bool busy, Instant now) {
     return evidence_.set_read_horizon(3 * sweep_time(), true);
   // What was read at the slow pace is not stale before the fast one has had its time.
   const bool settled = watching_since_ && now - *watching_since_ > disk_silent_after(timing_);
-  evidence_.set_read_horizon(settled ? disk_silent_after(timing_)
-                                     : seldom_read_interval(timing_) + volume_patience(timing_));
+  evidence_.set_read_horizon(settled ? disk_silent_after(timing_) : seldom_read_limit(timing_));
 }
 
 Duration VolumePoller::sweep_time() const {
@@ -270,8 +274,7 @@ void VolumePoller::read_records(Turn& turn) {
 }
 
 bool VolumePoller::reads_ok(Instant now) const {
-  const auto limit = watching_since_ ? disk_silent_after(timing_)
-                                     : seldom_read_interval(timing_) + volume_patience(timing_);
+  const auto limit = watching_since_ ? disk_silent_after(timing_) : seldom_read_limit(timing_);
   return lease_.ready() && slots_read_at_ && now - *slots_read_at_ <= limit;
 }
 
@@ -282,6 +285,11 @@ bool VolumePoller::doubt_may_pass() const {
 bool VolumePoller::catching_up(Instant now) const {
   return lease_.ready() && slots_read_at_ && watching_since_ && !reads_ok(now) &&
          now - *watching_since_ <= disk_silent_after(timing_);
+}
+
+bool VolumePoller::has_failed(Instant now) const {
+  const bool pace_changed = catching_up(now) && now - *slots_read_at_ <= seldom_read_limit(timing_);
+  return now >= lease_.act_until() || !(reads_ok(now) || pace_changed);
 }
 
 bool VolumePoller::may_act(Instant now) const { return now < lease_.act_until() && reads_ok(now); }

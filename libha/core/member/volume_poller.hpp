@@ -56,6 +56,8 @@ class VolumePoller {
   // This host has just begun to watch the slots, and its first read may still be under way: its
   // view is old, but nothing is wrong with the volume.
   bool catching_up(Instant now) const;
+  // This host may not act, and not only because it has begun to watch the slots.
+  bool has_failed(Instant now) const;
   bool has_read_slots() const { return slots_read_at_.has_value(); }
   bool watching() const { return watching_since_.has_value(); }
   // This host may decide and start guests: its lease allows that, and its reads complete.

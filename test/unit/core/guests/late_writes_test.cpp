@@ -72,6 +72,7 @@ TEST_CASE_METHOD(GuestsRig, "drain_restarts_after_any_lapse_of_the_offers", "[la
   pass(seconds{2});
   SECTION("their host is silent") { REQUIRE(waits()); }
   SECTION("this host lacks the volume") { late_writes.on_storage_failed(now()); }
+  SECTION("this host has not observed them") { late_writes.on_unobserved(now()); }
   hear_peer();
   CHECK_FALSE(waits());
   CHECK(drain.gone >= now());
@@ -132,6 +133,7 @@ TEST_CASE_METHOD(GuestsRig, "unread_table_may_hold_the_withdrawal_of_an_offer", 
 TEST_CASE_METHOD(GuestsRig, "restart_waits_after_a_kill_by_the_keeper_or_a_storage_failure",
                  "[late_writes]") {
   load();
+  late_writes.on_unobserved(now());
   CHECK(late_writes.restart_time(kWeb, now()) == now());
   SECTION("kill") { kill_list.on_killed(kWeb, now()); }
   SECTION("storage") { late_writes.on_storage_failed(now()); }

@@ -21,9 +21,25 @@ TEST_CASE("a_bystander_reads_slots_seldom_until_a_member_falls_silent") {
   CHECK(rig.volume.watching());
   CHECK(rig.volume.catching_up(at(2000)));
   CHECK_FALSE(rig.volume.may_act(at(2000)));
+  CHECK_FALSE(rig.volume.has_failed(at(2000)));
+  CHECK(rig.volume.has_failed(at(3000)));
   rig.read_slots(2000);
   CHECK(rig.volume.may_act(at(2000)));
   CHECK(rig.volume.next_slot_read() == at(2250));
+}
+
+TEST_CASE("reads_that_have_failed_are_not_excused_by_the_start_of_watching") {
+  MemberRig rig;
+  rig.join();
+  rig.hear(kPeer, 0);
+  rig.hear(kThird, 0);
+  rig.volume.set_pace(as_bystander(), false, at(0));
+  rig.read_slots(0);
+  REQUIRE_FALSE(rig.volume.reads_ok(at(10001)));
+
+  rig.volume.set_pace(as_bystander(), true, at(10001));
+  REQUIRE(rig.volume.catching_up(at(10001)));
+  CHECK(rig.volume.has_failed(at(10001)));
 }
 
 TEST_CASE("an_unanswered_read_is_abandoned_and_issued_again") {
