@@ -41,11 +41,14 @@ class LateWrites {
 
   // The volume does not serve this host, so the guests' storage may not either.
   void on_storage_failed(Instant now) { storage_failed_ = unobserved_ = now; }
+  bool storage_failed_within(Duration time, Instant now) const {
+    return storage_failed_ && now - *storage_failed_ < time;
+  }
   // Until now no wait was evaluated, although the storage may work: wardomd has stalled, or waits
   // for a newer read of the volume.
   void on_unobserved(Instant now) { unobserved_ = now; }
-  bool storage_failed_within(Duration time, Instant now) const {
-    return storage_failed_ && now - *storage_failed_ < time;
+  bool unobserved_within(Duration time, Instant now) const {
+    return unobserved_ && now - *unobserved_ < time;
   }
 
   // This host may still write for the guest after its end: one of its disks has failed or is

@@ -66,7 +66,7 @@ void StallHandler::follow_hosts(const GuestEntry& own, Stall& stall, Instant now
   const auto soonest = now + policy_.stall_after - store_missing_after(policy_);
   // Offers that lapse more often than every L_late would keep the stopped guest from its yield.
   const auto steady = now + std::max(kOfferWithdrawnWithin, late_wait(table_.me().late_writes));
-  const bool lacked_volume = late_writes_.storage_failed_within(2 * kStallCheckInterval, now);
+  const bool unobserved = late_writes_.unobserved_within(2 * kStallCheckInterval, now);
   for (const HostId host : board.members()) {
     const auto offer = late_writes_.store_offer(host, own.guest, now);
     auto& from = stall.usable_from.try_emplace(host, soonest).first->second;
@@ -74,7 +74,7 @@ void StallHandler::follow_hosts(const GuestEntry& own, Stall& stall, Instant now
       from = std::max(soonest, now + kAfterCommonStall);
     else if (offer == StoreOffer::none)
       from = std::max(soonest, from);
-    if (offer == StoreOffer::stale || lacked_volume) from = std::max(steady, from);
+    if (offer == StoreOffer::stale || unobserved) from = std::max(steady, from);
   }
 }
 

@@ -114,12 +114,16 @@ TEST_CASE_METHOD(StallRig, "offer_of_a_silent_host_counts_for_nothing", "[stall_
   CHECK(entry().parting);
 }
 
-TEST_CASE_METHOD(StallRig, "guest_is_not_stopped_while_its_host_keeps_losing_the_volume",
+TEST_CASE_METHOD(StallRig, "guest_is_not_stopped_while_its_host_cannot_observe_the_offers",
                  "[stall_handler]") {
+  const bool loses_volume = GENERATE(true, false);
   begin();
   peer_reaches(true);
   while (wait.waited < 2 * policy.stall_after) {
-    late_writes.on_storage_failed(now());
+    if (loses_volume)
+      late_writes.on_storage_failed(now());
+    else
+      late_writes.on_unobserved(now());
     stall_for(ready.late_writes / 2);
   }
   CHECK_FALSE(entry().parting);
