@@ -100,6 +100,9 @@ sim_no_alarm(stop_while_served_for_grants "250;--hosts;2" keeper-restart/2/2/0/1
 sim_no_alarm(stop_as_the_volume_returns 72108570 volume-outage/3/1/0/12212038/3492024)
 sim_no_alarm(thaw_as_a_stall_is_reported_over 287004008 storage-stall/1/3/0/1879822/3894695
   storage-stall/2/3/0/1879822/4180000 storage-stall/3/1/0/1879822/16118135 hang/1/1/0/3825429/3054264)
+sim_no_alarm(source_left_paused_is_named 310100372 libvirt-hang/2/2/0/5766798/47486827
+  hang/2/2/0/7637841/3789000 libvirt-hang/1/1/0/7766765/1705000 cut-all/2/2/0/9432130/19672918
+  cut-out/2/1/0/19191761/7159299 hang/2/2/0/24282203/1779889)
 sim_no_alarm(wish_lost_in_shutdown 101000020 admin-shutdown/1/1/0/1000000/1000000
   admin-start/1/1/0/2100000/100000 io-errors/1/1/0/2000000/6000000 shutdown/1/1/0/2300000/2000000)
 # The only hosts left are one that was proved dead and one that is not in the directory yet.

@@ -103,7 +103,8 @@ bool NoSilence::is_reported(const Host& asked, const GuestTruth& guest) const {
              (host.get() == &asked || one.kind == core::DownGuest::Kind::off_here);
     };
     const auto is_stalled_there = [&](const core::Problem& problem) {
-      return (problem.id.name == "guest-disks-stalled" || problem.id.name == "migration-stuck") &&
+      return (problem.id.name == "guest-disks-stalled" || problem.id.name == "migration-stuck" ||
+              problem.id.name == "guest-left-paused") &&
              std::ranges::count(problem.about.guests, guest.name) != 0;
     };
     const auto is_delayed = [&](const core::Problem& problem) {
