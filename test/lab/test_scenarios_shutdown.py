@@ -25,6 +25,13 @@ case "$*" in {}) echo refused >&2; exit 1 ;; esac
 exec /usr/bin/systemctl "$@"
 """
 REFUSES_POWER_OFF, INHIBITOR = map(POWER_OFF_REFUSED.format, ("*poweroff*", "poweroff*"))
+# Slower than the timeout of an order. The host then takes long to go, and ssh is of no use.
+SLOW_POWER_OFF = """#!/bin/sh
+case "$*" in *poweroff*) ;; *) exec /usr/bin/systemctl "$@" ;; esac
+[ -z "$SSH_CONNECTION" ] || exit 1
+sleep 4
+setsid sh -c 'sleep 20; /usr/bin/systemctl poweroff' </dev/null >/dev/null 2>&1 &
+"""
 REFUSES = '#!/bin/sh\necho Operation inhibited >&2\nexit 1\n'
 # Stands for storage that Pacemaker serves from a host without guests.
 EXPORTS = """<primitive id="exports" class="ocf" provider="pacemaker" type="Dummy">
@@ -387,6 +394,17 @@ class PowerOffRefused(ShutdownCase):
         said = self.ctl("n1", *SHUTDOWN, code=1)
         self.assertEqual(re.findall(r"(n\d) stays on.*?inhibited", said), ["n3", "n1"], said)
         eventually("n2 is off", lambda: not self.cluster.is_powered("n2"))
+
+
+@slow
+class SlowPowerOff(ShutdownCase):
+    def reset(self) -> None:
+        """No test follows."""
+
+    def test_a_host_that_has_obeyed_is_not_said_to_stay_on(self) -> None:
+        self.cluster.install_script("n3", "/usr/sbin/systemctl", SLOW_POWER_OFF)
+        self.shut_down("n1")
+        self.await_hosts_off("n1", "n2", "n3")
 
 
 @slow

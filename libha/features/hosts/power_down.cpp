@@ -66,6 +66,8 @@ void PowerDown::take(const Call<api::PowerDownHost>& call) {
   const auto now = core_.sight().loop.now().at;
   const auto step = call.request.step;
   if (step == api::PowerDownStep::host) {
+    // A slow host answers too late for the first order, and would for each repetition too.
+    if (off_accepted_ && now - *off_accepted_ <= kOrderLasts) return call.reply(progress());
     log(core::Severity::notice, "powers off, says " + asker(core_.sight(), call.line));
     return power_off([this, responder = call.later()](const std::string& error) {
       if (error.empty()) return responder.reply(progress());
@@ -167,7 +169,8 @@ void PowerDown::power_off(const Then& then) {
   next_resume_ = core_.sight().loop.now().at + kOffWithoutOrderAfter;
   if (pauses_pacemaker_ || is_pacemaker_paused())
     run(pacemaker_command(api::kReleasePacemakerScript), log_error());
-  run({"sh", "-c", api::kPowerOffScript}, [then](const std::string& error) {
+  run({"sh", "-c", api::kPowerOffScript}, [this, then](const std::string& error) {
+    if (error.empty()) off_accepted_ = core_.sight().loop.now().at;
     then(error.empty() ? "" : "`systemctl poweroff` failed (" + error + ")");
   });
 }

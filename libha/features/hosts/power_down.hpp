@@ -58,7 +58,8 @@ class PowerDown {
   bool pauses_pacemaker_{false};
   Instant next_resume_{};
   Instant last_order_{};
-  std::optional<Instant> off_by_;  // by itself, should no order come
+  std::optional<Instant> off_by_;        // by itself, should no order come
+  std::optional<Instant> off_accepted_;  // by systemd
   boost::asio::thread_pool runs_scripts_{1};
 };
 
