@@ -7,7 +7,6 @@
 #include "libha/core/balance/planner.hpp"
 #include "libha/core/base/fourth_level.hpp"
 #include "libha/core/base/host_names.hpp"
-#include "libha/core/base/host_text.hpp"
 #include "libha/core/base/second_level.hpp"
 #include "libha/core/base/third_level.hpp"
 #include "libha/core/decider/decider.hpp"
@@ -204,12 +203,11 @@ void Member::run_guests(const Groups& groups, bool acting, Turn& turn) {
   target_->keep_level(level());
   if (const auto& fence = decider_->storage().owner_fence()) target_->on_owner_fence(*fence);
   for (const HostId host : grants_->hosts_on_grants(now)) target_->on_volume_lacking(host, turn);
-  if (lease_->released()) {
+  if (!lease_->released() && volume_->has_failed(now)) target_->on_storage_failed(now);
+  if (lease_->released())
     target_->give_all_up(lease_->may_relinquish(now) && volume_->reads_ok(now), turn);
-  } else {
-    if (volume_->has_failed(now)) target_->on_storage_failed(now);
+  else
     target_->tick(acting, isolation_->expired(now), turn);
-  }
   // After the target, which may just have given up the last guest.
   shutdown_->tick(beats_->beats_sent(), turn);
   // After the decider and the target, whose answers to this host's operators need no ring.
