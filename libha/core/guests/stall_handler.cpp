@@ -29,6 +29,7 @@ void StallHandler::tick(Turn& turn) {
   if (now - checked_ < kStallCheckInterval) return;
   const bool after_gap = checked_ != Instant{} && now - checked_ > kStallCheckGap;
   checked_ = now;
+  checks_in_doubt_ = table_.board().unknown_cell().empty() ? 0 : checks_in_doubt_ + 1;
   for (auto& [guest, reservation] : reservations_)
     if (const auto* own = table_.find_held(guest); own != nullptr && own->parting)
       reservation.until = now + kAssignedWithin;
@@ -66,7 +67,9 @@ void StallHandler::follow_hosts(const GuestEntry& own, Stall& stall, Instant now
   const auto soonest = now + policy_.stall_after - store_missing_after(policy_);
   // Offers that lapse more often than every L_late would keep the stopped guest from its yield.
   const auto steady = now + std::max(kOfferWithdrawnWithin, late_wait(table_.me().late_writes));
-  const bool unobserved = late_writes_.unobserved_within(2 * kStallCheckInterval, now);
+  // Every write of a cell is in doubt for a moment, so one such check says nothing.
+  const bool unobserved =
+      late_writes_.unobserved_within(2 * kStallCheckInterval, now) || checks_in_doubt_ > 1;
   for (const HostId host : board.members()) {
     const auto offer = late_writes_.store_offer(host, own.guest, now);
     auto& from = stall.usable_from.try_emplace(host, soonest).first->second;
@@ -95,6 +98,7 @@ ProblemId StallHandler::respond(const GuestEntry& own, const DiskWait& wait, con
     if (now < from) request.tried.push_back(host);
   if (request.tried.size() == stall.usable_from.size())
     return "guest-disks-stalled/everywhere"_problem;
+  if (checks_in_doubt_ > 0) return stall.problem;
   if (!has_room(request, now)) return "guest-disks-stalled/no-room"_problem;
 
   reservations_.insert_or_assign(own.guest, Reservation{std::move(request), now + kAssignedWithin});

@@ -4,6 +4,7 @@
 //
 //  * the store has not answered this host for `stall_after`;
 //  * another host has reached all of the guest's stores for half that time, and has room for it;
+//  * no cell of the state volume is in doubt, since the decider then assigns no guest;
 //  * ending the guest takes back its unsent writes. Otherwise it could start nowhere.
 #pragma once
 
@@ -71,6 +72,7 @@ class StallHandler {
   std::map<GuestId, Stall> stalls_;
   std::map<GuestId, Reservation> reservations_;
   Instant checked_{};
+  int checks_in_doubt_{0};  // in a row
 };
 
 }  // namespace wardom::core

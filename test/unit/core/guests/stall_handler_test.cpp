@@ -106,7 +106,7 @@ TEST_CASE_METHOD(StallRig, "offer_of_a_silent_host_counts_for_nothing", "[stall_
   peer_reaches(true);
   peer_is_heard = false;
   stall_for(2 * policy.stall_after);
-  CHECK(mentions(problems_of(handler).at(0).remedy, "no other host has reached it"));
+  CHECK(mentions(problems_of(handler).at(0).remedy, "has not seen another host reach it"));
   peer_is_heard = true;
   stall_for(late_wait(ready.late_writes) - seconds{2});
   CHECK_FALSE(entry().parting);
@@ -128,6 +128,21 @@ TEST_CASE_METHOD(StallRig, "guest_is_not_stopped_while_its_host_cannot_observe_t
   }
   CHECK_FALSE(entry().parting);
   stall_for(ready.late_writes);
+  CHECK(entry().parting);
+}
+
+TEST_CASE_METHOD(StallRig, "guest_is_not_stopped_while_a_table_is_in_doubt", "[stall_handler]") {
+  const int seconds_in_doubt = GENERATE(1, 2);
+  begin();
+  peer_reaches(true);
+  stall_for(policy.stall_after - seconds{1});
+  damage_table(kThird);
+  stall_for(seconds{seconds_in_doubt});
+  CHECK_FALSE(entry().parting);
+  read();
+  stall_for(seconds{1});
+  CHECK(entry().parting == (seconds_in_doubt == 1));
+  stall_for(late_wait(ready.late_writes));
   CHECK(entry().parting);
 }
 
