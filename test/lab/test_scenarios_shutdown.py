@@ -25,11 +25,12 @@ case "$*" in {}) echo refused >&2; exit 1 ;; esac
 exec /usr/bin/systemctl "$@"
 """
 REFUSES_POWER_OFF, INHIBITOR = map(POWER_OFF_REFUSED.format, ("*poweroff*", "poweroff*"))
-# Slower than the timeout of an order. The host then takes long to go, and ssh is of no use.
+# Slower than the timeout of an order. The host then takes long to go, and neither ssh nor a second
+# run is of use.
 SLOW_POWER_OFF = """#!/bin/sh
 case "$*" in *poweroff*) ;; *) exec /usr/bin/systemctl "$@" ;; esac
-[ -z "$SSH_CONNECTION" ] || exit 1
-sleep 4
+[ -z "$SSH_CONNECTION" ] && mkdir /run/powers-off || exit 1
+sleep {}
 setsid sh -c 'sleep 20; /usr/bin/systemctl poweroff' </dev/null >/dev/null 2>&1 &
 """
 REFUSES = '#!/bin/sh\necho Operation inhibited >&2\nexit 1\n'
@@ -402,9 +403,23 @@ class SlowPowerOff(ShutdownCase):
         """No test follows."""
 
     def test_a_host_that_has_obeyed_is_not_said_to_stay_on(self) -> None:
-        self.cluster.install_script("n3", "/usr/sbin/systemctl", SLOW_POWER_OFF)
+        # The repeated order comes after the script's end, and while it runs.
+        for host, seconds in (("n2", 3.3), ("n3", 6)):
+            self.cluster.install_script(host, "/usr/sbin/systemctl", SLOW_POWER_OFF.format(seconds))
         self.shut_down("n1")
         self.await_hosts_off("n1", "n2", "n3")
+
+
+@slow
+class HungPowerOff(ShutdownCase):
+    def reset(self) -> None:
+        """No test follows."""
+
+    def test_a_script_that_times_out_has_failed(self) -> None:
+        self.cluster.install_script("n3", "/usr/sbin/systemctl", SLOW_POWER_OFF.format(600))
+        self.assertIn("n3 stays on", self.ctl("n1", *SHUTDOWN, code=1))
+        log = self.cluster.log_path("n3", "wardomd")
+        eventually("n3 logs it", lambda: "failed (it has not ended within" in log.read_text())
 
 
 @slow

@@ -148,7 +148,7 @@ void PowerDown::every_second() {
   if (now < *off_by_) return;
   off_by_ = now + kOffWithoutOrderAfter;
   log(core::Severity::notice, "powers off for the domain's shutdown, though no order has come");
-  power_off(log_error());
+  power_off([](const std::string&) {});
 }
 
 // The mark outlives a restart of wardomd. The orders end once this host's guests are off, so their
@@ -167,11 +167,15 @@ void PowerDown::resume_pacemaker_if_cancelled(Instant now) {
 
 void PowerDown::power_off(const Then& then) {
   next_resume_ = core_.sight().loop.now().at + kOffWithoutOrderAfter;
+  off_waiters_.push_back(then);
+  if (off_waiters_.size() > 1) return;
   if (pauses_pacemaker_ || is_pacemaker_paused())
     run(pacemaker_command(api::kReleasePacemakerScript), log_error());
-  run({"sh", "-c", api::kPowerOffScript}, [this, then](const std::string& error) {
-    if (error.empty()) off_accepted_ = core_.sight().loop.now().at;
-    then(error.empty() ? "" : "`systemctl poweroff` failed (" + error + ")");
+  run({"sh", "-c", api::kPowerOffScript}, [this](const std::string& why) {
+    if (why.empty()) off_accepted_ = core_.sight().loop.now().at;
+    const auto error = why.empty() ? "" : "`systemctl poweroff` failed (" + why + ")";
+    log_error()(error);  // the orders may have timed out
+    for (const auto& waiter : std::exchange(off_waiters_, {})) waiter(error);
   });
 }
 
@@ -181,7 +185,12 @@ void PowerDown::run(std::vector<std::string> words, Then then) {
   boost::asio::post(runs_scripts_, [this, words = std::move(words), then = std::move(then)] {
     const auto ran = proc::run_child(words, kScriptTimeout);
     std::string error;
-    if (ran.code && *ran.code != 0) {
+    // An end by a signal is no error: systemd stops wardomd's processes when it powers off.
+    if (ran.timed_out) {
+      error = "it has not ended within " + to_text(Duration{kScriptTimeout});
+    } else if (ran.start_error != 0) {
+      error = std::generic_category().message(ran.start_error);
+    } else if (ran.code && *ran.code != 0) {
       error = input::printable(first_bytes(input::trim(ran.said), kMaxErrorBytes));
       if (error.empty()) error = "exit code " + std::to_string(*ran.code);
     }

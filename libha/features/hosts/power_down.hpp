@@ -60,6 +60,7 @@ class PowerDown {
   Instant last_order_{};
   std::optional<Instant> off_by_;        // by itself, should no order come
   std::optional<Instant> off_accepted_;  // by systemd
+  std::vector<Then> off_waiters_;        // for the power-off script that runs
   boost::asio::thread_pool runs_scripts_{1};
 };
 
