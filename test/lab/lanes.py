@@ -40,7 +40,7 @@ MOST_SECOND_TRIES = 3
 # others.
 ALONE = ("slow_steering.Overloaded", "test_scenarios_full_size.LargeDomain",
          "test_scenarios_waves.Crowd", "test_scenarios_pull.Pull",
-         "test_scenarios_power.WholeDomain")
+         "test_scenarios_power.WholeDomain", "test_scenarios_ceph.GuestsOnRbd")
 # A Ceph beside each lab starves them all, so the classes of this module share one lane.
 ONE_LANE = "test_scenarios_ceph"
 BAD = ("failures", "errors", "unexpected successes", "safety violations")
