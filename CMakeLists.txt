@@ -47,6 +47,8 @@ else()
   # The hosts' libstdc++ is older than the compiler's, so each program has its own. It is not
   # exported: the system's C++ libraries, such as librados, keep the one that they were built for.
   add_link_options(-static-libstdc++ LINKER:--exclude-libs,libstdc++.a)
+  # Their libgcc_s lacks arithmetic that std::format uses. libgcc.a has it, and no unwinder.
+  string(APPEND CMAKE_CXX_STANDARD_LIBRARIES " -lgcc")
 endif()
 
 # mold links in a tenth of the time. What a release installs is linked by the system's linker.

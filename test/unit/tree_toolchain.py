@@ -100,6 +100,13 @@ class Programs(unittest.TestCase):
                 self.assertIn("[libc.so", linked)
                 self.assertEqual(re.findall(r"libstdc\+\+|RUNPATH|RPATH|__cxa_throw", linked), [])
 
+    def test_no_program_or_test_needs_a_newer_libgcc_than_debian_12s(self):
+        for path in BIN.iterdir():
+            with self.subTest(path.name):
+                needed = subprocess.check_output(["readelf", "-W", "--dyn-syms", path], text=True)
+                self.assertEqual([name for name, major in re.findall(r"(\w+)@GCC_(\d+)", needed)
+                                  if int(major) > 12], [])
+
     def test_none_measures_a_timeout_by_the_wall_clock(self):
         self.assertIn("pthread_cond_clockwait", self.linked["wardomd"])
         for name, linked in self.linked.items():
