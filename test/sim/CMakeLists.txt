@@ -152,6 +152,9 @@ add_test(NAME sim.takeover_waits_for_locks COMMAND wardom-sim --seed 10 --hours 
 # They are named from the first moment in which the guardian has them.
 add_test(NAME sim.takeover_names_guests COMMAND wardom-sim --seed 162 --hours 0.17 --domains
          --faults power-cut/3/3/0/8279511/12813065,pull/4/3/0/9629774/9146290)
+# So is one whose host is proved dead by its new boot, and that is claimed at once.
+add_test(NAME sim.start_after_reboot_is_named COMMAND wardom-sim --seed 2082600159 --hours 0.16667
+         --faults keeper-stop/2/2/0/1904817/2541000,volume-hold/3/3/1/2655364/2175000,power-cut/1/3/1/3860095/5385668,power-cut/3/3/1/3976806/5189753,image-lock/3/3/1/11325809/39938347,pull/3/2/1/16573998/61000)
 # A stop for Pacemaker ends while the volume gives I/O errors.
 add_test(NAME sim.stop_in_io_errors COMMAND wardom-sim --seed 78400348 --hours 0.17
          --faults hang/1/3/0/3526049/740000,power-cut/1/4/1/13018182/9602221,cut-all/1/4/1/14092649/182000,fence/4/3/1/15659974/299000,hang/3/5/2/6320747/5550000,reset/2/1/2/6541912/94000,fence/4/2/3/2638996/52000,io-errors/5/2/3/2842012/2581000)
@@ -165,6 +168,7 @@ add_test(NAME sim.vote_lapses_in_a_hang COMMAND wardom-sim --seed 669 --rollouts
 set_tests_properties(sim.removed_owner_is_named sim.vote_lapses_in_a_hang
                      sim.late_yield_is_named sim.stop_in_io_errors
                      sim.takeover_names_guests sim.takeover_waits_for_locks
+                     sim.start_after_reboot_is_named
                      sim.vote_of_a_new_host sim.vote_kept_in_sync sim.upgrade_before_the_join
                      sim.listed_host_bars_nobody sim.unprotect_during_stop
                      sim.refusing_hosts_are_asked_again sim.last_write_of_a_blocklisted_host

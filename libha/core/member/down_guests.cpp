@@ -71,6 +71,16 @@ bool has_outlasted_its_holder(const Board& board, const DownGuest& guest,
   return host != hosts.end() && host->incarnation.number > guest.boot.number;
 }
 
+// A new boot is proof at once, so the guest may be lost and claimed between two checks.
+bool starts_after_holders_reboot(const Board& board, const DownGuest& guest,
+                                 const std::vector<HostView>& hosts) {
+  const auto& record = *board.guests().at(guest.guest).record();
+  const auto host = std::ranges::find(hosts, record.host, &HostView::host);
+  return guest.kind == DownGuest::Kind::starting && is_active(record.entry->phase) &&
+         record.entry->wanted == Wanted::running && host != hosts.end() &&
+         host->incarnation.number > record.entry->holder.number;
+}
+
 // In post-copy the source's record stands for a guest that runs on the target.
 bool has_lost_its_target(const Board& board, const GuestEntry& entry,
                          const std::vector<HostView>& hosts) {
@@ -89,7 +99,8 @@ bool has_lost_its_target(const Board& board, const GuestEntry& entry,
 bool was_down_before(const Board& board, const DownGuest& one, const std::vector<HostView>& hosts) {
   return one.kind == DownGuest::Kind::halted || restarts_elsewhere(board, one.guest) ||
          was_yielded_after_failure(board, one) || is_being_taken_over(board, one.guest) ||
-         was_refused_in_recovery(board, one.guest) || has_outlasted_its_holder(board, one, hosts);
+         was_refused_in_recovery(board, one.guest) || has_outlasted_its_holder(board, one, hosts) ||
+         starts_after_holders_reboot(board, one, hosts);
 }
 
 }  // namespace
