@@ -14,6 +14,16 @@ namespace {
 
 constexpr Duration kDownCheckInterval = std::chrono::seconds{1};
 
+// nullptr if wardom.toml no longer names the host.
+const HostView* find_host(const std::vector<HostView>& hosts, HostId host) {
+  const auto found = std::ranges::find(hosts, host, &HostView::host);
+  return found == hosts.end() ? nullptr : &*found;
+}
+
+bool has_booted_since(const HostView* host, const Incarnation& boot) {
+  return host != nullptr && host->incarnation.number > boot.number;
+}
+
 // A refusal on another host is newer than the guest's record, and does not replace it.
 const Claim& with_refused_start(const Board& board, const GuestFacts& facts, const Claim& newest) {
   const auto& record = *newest.entry;
@@ -63,22 +73,21 @@ bool was_refused_in_recovery(const Board& board, GuestId guest) {
 // and joins anew afterwards.
 bool has_outlasted_its_holder(const Board& board, const DownGuest& guest,
                               const std::vector<HostView>& hosts) {
-  const auto host = std::ranges::find(hosts, guest.host, &HostView::host);
+  const auto* host = find_host(hosts, guest.host);
   // A host that wardom.toml no longer names shows neither.
   if (guest.kind == DownGuest::Kind::unplaced &&
-      (host == hosts.end() || board.verdict_on(guest.host, guest.boot) != nullptr))
+      (host == nullptr || board.verdict_on(guest.host, guest.boot) != nullptr))
     return true;
-  return host != hosts.end() && host->incarnation.number > guest.boot.number;
+  return has_booted_since(host, guest.boot);
 }
 
 // A new boot is proof at once, so the guest may be lost and claimed between two checks.
 bool starts_after_holders_reboot(const Board& board, const DownGuest& guest,
                                  const std::vector<HostView>& hosts) {
   const auto& record = *board.guests().at(guest.guest).record();
-  const auto host = std::ranges::find(hosts, record.host, &HostView::host);
   return guest.kind == DownGuest::Kind::starting && is_active(record.entry->phase) &&
-         record.entry->wanted == Wanted::running && host != hosts.end() &&
-         host->incarnation.number > record.entry->holder.number;
+         record.entry->wanted == Wanted::running &&
+         has_booted_since(find_host(hosts, record.host), record.entry->holder);
 }
 
 // In post-copy the source's record stands for a guest that runs on the target.
@@ -90,10 +99,10 @@ bool has_lost_its_target(const Board& board, const GuestEntry& entry,
   const auto& offer = *entry.hand_over;
   const auto* claim = find_claim(board, entry.guest, offer.other, offer.generation);
   if (claim != nullptr && holder_is_dead(board, *claim)) return true;
-  const auto target = std::ranges::find(hosts, offer.other, &HostView::host);
-  return target != hosts.end() &&
+  const auto* target = find_host(hosts, offer.other);
+  return target != nullptr &&
          (gives_no_sign_of_guests(target->judged.state) ||
-          (claim != nullptr && target->incarnation.number > claim->entry->holder.number));
+          (claim != nullptr && has_booted_since(target, claim->entry->holder)));
 }
 
 bool was_down_before(const Board& board, const DownGuest& one, const std::vector<HostView>& hosts) {
@@ -127,9 +136,7 @@ std::optional<DownGuest::Kind> DownGuests::kind_of(const Claim& newest,
   if (entry.wanted != Wanted::running)
     return has_failed ? std::optional(Kind::failed) : std::nullopt;
   if (!active) return Kind::unplaced;
-  if (holder_is_dead(board_, newest) ||
-      (host != nullptr && host->incarnation.number > entry.holder.number))
-    return Kind::lost;
+  if (holder_is_dead(board_, newest) || has_booted_since(host, entry.holder)) return Kind::lost;
   if (host != nullptr && gives_no_sign_of_guests(host->judged.state)) return Kind::silent;
   if (has_failed) return Kind::failed;
   if (entry.phase != GuestPhase::holding) return Kind::starting;
