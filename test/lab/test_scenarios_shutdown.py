@@ -466,7 +466,6 @@ class Emergency(ShutdownCase):
         self.cluster.lab("service", lone, "volume", "hang")
         self.await_problem(asked, "host-lacks-volume")
         self.assertRegex(self.shut_down(asked), r"killed.*g1")
-        self.cluster.lab("service", lone, "volume", "resume")
         self.comes_back()
 
     def test_killed_after_each_step_and_run_again(self) -> None:
