@@ -61,6 +61,7 @@ class WardWithoutLeases(ScenarioCase):
         self.cluster.lab("pull", "n1")
         problem = self.await_problem(asked, "takeover-waits", "d1", "until n1")
         self.await_no_problem(asked, "takeover-waits", "wardomctl host confirm-dead n2")
+        self.await_no_problem(asked, "takeover-waits", "n1 is still heard")
         self.assertIn("its last boot is", self.cluster.run(asked, *confirm, "9/0123abcd").stderr)
         self.assertIn("has no incarnation", self.cluster.run(asked, *confirm, "1/x").stderr)
         done = self.cluster.run(asked, *shlex.split(re.findall("`(.*?)`", problem["do"])[0]))
