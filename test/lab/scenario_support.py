@@ -320,15 +320,23 @@ class Cluster:
                         raise
             if bmc.mode_of(record, host) != "up":
                 self.lab("bmc", host.name, "up")
-        eventually("all service managers answer", self.managers_answer, explain=self.picture)
-        for host in self.host_names:
-            for service, state in self.services(host).items():
-                if state["running"]:
-                    self.ask_manager(host, "resume", service)
-                elif not state["wanted"] and (service != "health" or record.health):
-                    self.ask_manager(host, "start", service)
+        eventually("all service managers answer, and resume their services",
+                   lambda: self.managers_answer() and self.resume_services(), explain=self.picture)
         eventually("all hosts alive in all eyes",
                    lambda: self.managers_answer() and self.all_alive(), explain=self.picture)
+
+    def resume_services(self) -> bool:
+        """False if a host has lost its power meanwhile."""
+        try:
+            for host in self.host_names:
+                for service, state in self.services(host).items():
+                    if state["running"]:
+                        self.ask_manager(host, "resume", service)
+                    elif not state["wanted"] and (service != "health" or self.record.health):
+                        self.ask_manager(host, "start", service)
+        except errors.LabError:
+            return False
+        return True
 
     def managers_answer(self) -> bool:
         """Powers hosts on again: a decider that holds a booting host for a hung one shoots it."""
