@@ -300,6 +300,9 @@ class Run:
         (kept / "words.txt").write_text("".join(
             f"{(word.t_ms - self.watch.began_ms) / 1000:8.2f} {word.host} {word.service}: "
             f"{word.text}\n" for word in self.watch.words))
+        (kept / "stops.txt").write_text("".join(
+            f"{(stop.t_ms - self.watch.began_ms) / 1000:8.2f} {stop.guest} on {stop.host}, "
+            f"pid {stop.pid}\n" for stop in self.watch.stops))
         (kept / "faults.txt").write_text("".join(
             f"{(done.began_ms - self.watch.began_ms) / 1000:8.2f} "
             f"{((done.ended_ms or 0) - self.watch.began_ms) / 1000:8.2f} [{done.fault.id}] "

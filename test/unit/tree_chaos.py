@@ -329,9 +329,17 @@ class Judging(unittest.TestCase):
     def test_a_guest_that_arrived_at_the_second_attempt_has_ended_there(self):
         stop = Stop(117_000, "g1", "n3", 78)
         self.word(110_000, "target: n3: g1 does not arrive here, and its QEMU", host="n3")
-        self.assertTrue(chaos_judge.never_arrived(stop, self.history))
+        self.assertTrue(chaos_judge.never_arrived(stop, 120_000, self.history))
         self.word(113_000, "target: n3: g1 runs here", host="n3")
-        self.assertFalse(chaos_judge.never_arrived(stop, self.history))
+        self.assertFalse(chaos_judge.never_arrived(stop, 120_000, self.history))
+
+    def test_a_copy_may_end_long_before_its_host_says_so(self):
+        stop = Stop(105_000, "g1", "n3", 78)  # by a libvirtd that starts
+        self.word(117_000, "target: n3: g1 does not arrive here, and its QEMU", host="n3")
+        self.assertTrue(chaos_judge.never_arrived(stop, 120_000, self.history))
+        self.assertFalse(chaos_judge.never_arrived(stop, 110_000, self.history))
+        self.word(106_000, "target: n3: g1 runs here", host="n3")
+        self.assertFalse(chaos_judge.never_arrived(stop, 120_000, self.history))
 
 
 if __name__ == "__main__":
