@@ -266,15 +266,13 @@ def told(history: History, stops: Sequence[Stop], since_ms: int) -> list[dict]:
     return sorted(found, key=lambda entry: entry["t_ms"])
 
 
-def never_arrived(stop: Stop, restarted_ms: int, history: History) -> bool:
-    """The QEMU that stopped was an incoming copy, and no later attempt has brought the guest.
-    While libvirtd is away its host cannot tell, but it does before the guest is restarted."""
+def never_arrived(copy: Qemu, stop: Stop, restarted_ms: int, history: History) -> bool:
+    """Its host has given that incoming copy up, and has never said that it runs. While libvirtd is
+    away the host cannot tell, but it does before the guest is restarted."""
     failed = history.said(stop.t_ms - ENDING_MS, restarted_ms + NOTICED_MS,
                           f" {stop.guest} does not arrive here", host=stop.host)
-    if failed is None:
-        return False
-    first, last = sorted((failed.t_ms, stop.t_ms))
-    return not history.said(first + 1, last, f" {stop.guest} runs here", host=stop.host)
+    return failed is not None and not history.said(copy.t_ms, max(failed.t_ms, stop.t_ms),
+                                                   f" {stop.guest} runs here", host=stop.host)
 
 
 def lost_in_reconnect(stop: Stop, history: History) -> bool:
@@ -291,9 +289,10 @@ def why_restarted(boot: Qemu, earlier: Sequence[Qemu], stops: Sequence[Stop],
     if history.act("stop", boot.guest, lived_ms - NOTICED_MS, boot.t_ms):
         return Cause(True, "stopped and started by the run's operator")
     # A copy that has not arrived may outlive the guest by far.
-    booted = {one.pid for one in earlier if not one.incoming}
+    copies = {one.pid: one for one in earlier if one.incoming}
     ended = [stop for stop in stops if stop.guest == boot.guest and stop.t_ms <= boot.t_ms
-             and (stop.pid in booted or not never_arrived(stop, boot.t_ms, history))]
+             and not (stop.pid in copies
+                      and never_arrived(copies[stop.pid], stop, boot.t_ms, history))]
     faults = dataclasses.replace(history, done=[
         done for done in history.done if done.fault.kind not in OPERATIONS])
     if not any(allowed(faults, stop.host, stop.t_ms) or lost_in_reconnect(stop, history)

@@ -299,7 +299,8 @@ class Judging(unittest.TestCase):
         def cause():
             boot = chaos_judge.Qemu(120_000, "g1", "n1", 79, False, None)
             stops = [self.stop, Stop(117_000, "g1", "n3", 78)]
-            return chaos_judge.why_restarted(boot, [], stops, self.history)
+            copy = chaos_judge.Qemu(95_000, "g1", "n3", 78, True, None)
+            return chaos_judge.why_restarted(boot, [copy], stops, self.history)
 
         self.word(117_000, "target: n3: g1 does not arrive here, and its QEMU", host="n3")
         self.word(119_000, f"g1: libvirt starts it guest={UUID} recovery=ab12 step=starting")
@@ -326,20 +327,29 @@ class Judging(unittest.TestCase):
             self.word(99_900, "unexpected type returned by QEMU command", host, "libvirtd")
             self.assertEqual(self.restarted_after_a_cold_start(), host == "n1")
 
+    def never_arrived(self, began_ms, ended_ms, restarted_ms=120_000):
+        copy = chaos_judge.Qemu(began_ms, "g1", "n3", 78, True, None)
+        return chaos_judge.never_arrived(copy, Stop(ended_ms, "g1", "n3", 78), restarted_ms,
+                                         self.history)
+
     def test_a_guest_that_arrived_at_the_second_attempt_has_ended_there(self):
-        stop = Stop(117_000, "g1", "n3", 78)
         self.word(110_000, "target: n3: g1 does not arrive here, and its QEMU", host="n3")
-        self.assertTrue(chaos_judge.never_arrived(stop, 120_000, self.history))
+        self.assertTrue(self.never_arrived(111_000, 117_000))
         self.word(113_000, "target: n3: g1 runs here", host="n3")
-        self.assertFalse(chaos_judge.never_arrived(stop, 120_000, self.history))
+        self.assertFalse(self.never_arrived(111_000, 117_000))
 
     def test_a_copy_may_end_long_before_its_host_says_so(self):
-        stop = Stop(105_000, "g1", "n3", 78)  # by a libvirtd that starts
+        """By a libvirtd that starts."""
         self.word(117_000, "target: n3: g1 does not arrive here, and its QEMU", host="n3")
-        self.assertTrue(chaos_judge.never_arrived(stop, 120_000, self.history))
-        self.assertFalse(chaos_judge.never_arrived(stop, 110_000, self.history))
+        self.assertTrue(self.never_arrived(90_000, 105_000))
+        self.assertFalse(self.never_arrived(90_000, 105_000, restarted_ms=110_000))
         self.word(106_000, "target: n3: g1 runs here", host="n3")
-        self.assertFalse(chaos_judge.never_arrived(stop, 120_000, self.history))
+        self.assertFalse(self.never_arrived(90_000, 105_000))
+
+    def test_a_later_failure_does_not_hide_the_end_of_a_copy_that_has_run(self):
+        self.word(95_000, "target: n3: g1 runs here", host="n3")
+        self.word(117_000, "target: n3: g1 does not arrive here, and its QEMU", host="n3")
+        self.assertFalse(self.never_arrived(90_000, 105_000))
 
 
 if __name__ == "__main__":
