@@ -1,4 +1,4 @@
-"""The one exception that the lab shows to its user, and its exit codes."""
+"""The exception that the lab shows to its user, and its exit codes."""
 
 DONE = 0
 FAILED = 1
@@ -23,6 +23,10 @@ class LabError(Exception):
         if self.todo:
             text = f"{text}\n  to do: {self.todo}"
         return text
+
+
+class Unreachable(LabError):
+    """The host has no power, or is losing it or booting just now."""
 
 
 def refused(what: str, where: str = "", todo: str = "") -> LabError:

@@ -118,8 +118,8 @@ def identity(lab: Lab, host: Host) -> tuple[int, str]:
     """The outer PID of the host's first process and its PID namespace."""
     found = living(lab, host)
     if not found:
-        raise errors.LabError("it has no power", f"host {host.name}",
-                              f"`lab power {host.name} on` boots it")
+        raise errors.Unreachable("it has no power", f"host {host.name}",
+                                 f"`lab power {host.name} on` boots it")
     return found
 
 

@@ -113,8 +113,8 @@ def request(lab: Lab, host: Host, verb: str, service: str | None = None) -> dict
             connection.sendall(json.dumps({"verb": verb, "service": service}).encode() + b"\n")
             answer = json.loads(connection.makefile().readline() or "{}")
     except OSError as error:
-        raise errors.LabError(f"its service manager does not answer: {error}",
-                              f"host {host.name}", f"see {lab.host_dir(host)}/log/boot.log")
+        raise errors.Unreachable(f"its service manager does not answer: {error}",
+                                 f"host {host.name}", f"see {lab.host_dir(host)}/log/boot.log")
     if "error" in answer:
         raise errors.LabError(answer["error"], f"host {host.name}")
     if service and verb in VERBS:

@@ -334,7 +334,7 @@ class Cluster:
                         self.ask_manager(host, "resume", service)
                     elif not state["wanted"] and (service != "health" or self.record.health):
                         self.ask_manager(host, "start", service)
-        except errors.LabError:
+        except errors.Unreachable:
             return False
         return True
 
