@@ -297,15 +297,18 @@ class Run:
         (kept / "schedule.json").write_text(json.dumps(self.schedule.to_json(), indent=1))
         (kept / "report.json").write_text(json.dumps(report, indent=1))
         (kept / "picture.txt").write_text(self.cluster.picture() + "\n")
+
+        def at(t_ms: int) -> str:
+            return f"{(t_ms - self.watch.began_ms) / 1000:8.2f}"
+
         (kept / "words.txt").write_text("".join(
-            f"{(word.t_ms - self.watch.began_ms) / 1000:8.2f} {word.host} {word.service}: "
-            f"{word.text}\n" for word in self.watch.words))
+            f"{at(word.t_ms)} {word.host} {word.service}: {word.text}\n"
+            for word in self.watch.words))
         (kept / "stops.txt").write_text("".join(
-            f"{(stop.t_ms - self.watch.began_ms) / 1000:8.2f} {stop.guest} on {stop.host}, "
-            f"pid {stop.pid}\n" for stop in self.watch.stops))
+            f"{at(stop.t_ms)} {stop.guest} on {stop.host}, pid {stop.pid}\n"
+            for stop in self.watch.stops))
         (kept / "faults.txt").write_text("".join(
-            f"{(done.began_ms - self.watch.began_ms) / 1000:8.2f} "
-            f"{((done.ended_ms or 0) - self.watch.began_ms) / 1000:8.2f} [{done.fault.id}] "
+            f"{at(done.began_ms)} {at(done.ended_ms or 0)} [{done.fault.id}] "
             f"{done.fault.title()}: {'; '.join(self.notes[done.fault.id])}\n"
             for done in self.done.values()))
         return kept
