@@ -266,13 +266,20 @@ def told(history: History, stops: Sequence[Stop], since_ms: int) -> list[dict]:
     return sorted(found, key=lambda entry: entry["t_ms"])
 
 
-def never_arrived(copy: Qemu, stop: Stop, restarted_ms: int, history: History) -> bool:
-    """Its host has given that incoming copy up, and has never said that it runs. While libvirtd is
-    away the host cannot tell, but it does before the guest is restarted."""
-    failed = history.said(stop.t_ms - ENDING_MS, restarted_ms + NOTICED_MS,
-                          f" {stop.guest} does not arrive here", host=stop.host)
-    return failed is not None and not history.said(copy.t_ms, max(failed.t_ms, stop.t_ms),
-                                                   f" {stop.guest} runs here", host=stop.host)
+def last_stops(boot: Qemu, earlier: Sequence[Qemu], stops: Sequence[Stop],
+               history: History) -> list[Stop]:
+    """Those that may have been the guest's end. An incoming copy that has never run may outlive
+    the guest by far, and its end costs the guest only once the source has handed it over."""
+    def said_of(copy: Qemu, words: str, host: str | None = None) -> bool:
+        until_ms = min(one.t_ms for one in (*earlier, boot) if one is boot or one.t_ms > copy.t_ms)
+        return history.said(copy.t_ms, until_ms, f" {boot.guest}{words}", host=host) is not None
+
+    never_ran = {one.pid: one for one in earlier
+                 if one.incoming and not said_of(one, " runs here", one.host)}
+    ended = [stop for stop in stops if stop.guest == boot.guest and stop.t_ms <= boot.t_ms]
+    last_ms = max((stop.t_ms for stop in ended if stop.pid not in never_ran), default=boot.t_ms)
+    return [stop for stop in ended if stop.t_ms >= last_ms - ENDING_MS and (
+        stop.pid not in never_ran or said_of(never_ran[stop.pid], ": handed over live to "))]
 
 
 def lost_in_reconnect(stop: Stop, history: History) -> bool:
@@ -288,15 +295,10 @@ def why_restarted(boot: Qemu, earlier: Sequence[Qemu], stops: Sequence[Stop],
     lived_ms = max((one.t_ms for one in earlier if not one.incoming), default=0)
     if history.act("stop", boot.guest, lived_ms - NOTICED_MS, boot.t_ms):
         return Cause(True, "stopped and started by the run's operator")
-    # A copy that has not arrived may outlive the guest by far.
-    copies = {one.pid: one for one in earlier if one.incoming}
-    ended = [stop for stop in stops if stop.guest == boot.guest and stop.t_ms <= boot.t_ms
-             and not (stop.pid in copies
-                      and never_arrived(copies[stop.pid], stop, boot.t_ms, history))]
     faults = dataclasses.replace(history, done=[
         done for done in history.done if done.fault.kind not in OPERATIONS])
     if not any(allowed(faults, stop.host, stop.t_ms) or lost_in_reconnect(stop, history)
-               for stop in ended if stop.t_ms >= ended[-1].t_ms - ENDING_MS):
+               for stop in last_stops(boot, earlier, stops, history)):
         return Cause(False, "no fault allowed its end")
     return why_started(boot.guest, boot.t_ms, history)
 

@@ -327,29 +327,37 @@ class Judging(unittest.TestCase):
             self.word(99_900, "unexpected type returned by QEMU command", host, "libvirtd")
             self.assertEqual(self.restarted_after_a_cold_start(), host == "n1")
 
-    def never_arrived(self, began_ms, ended_ms, restarted_ms=120_000):
-        copy = chaos_judge.Qemu(began_ms, "g1", "n3", 78, True, None)
-        return chaos_judge.never_arrived(copy, Stop(ended_ms, "g1", "n3", 78), restarted_ms,
-                                         self.history)
+    def last_hosts(self, source_ends_ms, *copies):
+        """Each copy is on n3: when it began, and when it ended."""
+        earlier = [chaos_judge.Qemu(0, "g1", "n1", 77, False, None)]
+        stops = [Stop(source_ends_ms, "g1", "n1", 77)]
+        for pid, (began_ms, ended_ms) in enumerate(copies, 80):
+            earlier.append(chaos_judge.Qemu(began_ms, "g1", "n3", pid, True, None))
+            stops.append(Stop(ended_ms, "g1", "n3", pid))
+        boot = chaos_judge.Qemu(140_000, "g1", "n2", 79, False, None)
+        return [stop.host for stop in chaos_judge.last_stops(boot, earlier, stops, self.history)]
 
-    def test_a_guest_that_arrived_at_the_second_attempt_has_ended_there(self):
-        self.word(110_000, "target: n3: g1 does not arrive here, and its QEMU", host="n3")
-        self.assertTrue(self.never_arrived(111_000, 117_000))
-        self.word(113_000, "target: n3: g1 runs here", host="n3")
-        self.assertFalse(self.never_arrived(111_000, 117_000))
+    def test_the_loss_of_a_target_excuses_no_kill_of_the_source(self):
+        self.assertEqual(self.last_hosts(110_000, (95_000, 100_000)), ["n1"])
 
-    def test_a_copy_may_end_long_before_its_host_says_so(self):
-        """By a libvirtd that starts."""
-        self.word(117_000, "target: n3: g1 does not arrive here, and its QEMU", host="n3")
-        self.assertTrue(self.never_arrived(90_000, 105_000))
-        self.assertFalse(self.never_arrived(90_000, 105_000, restarted_ms=110_000))
-        self.word(106_000, "target: n3: g1 runs here", host="n3")
-        self.assertFalse(self.never_arrived(90_000, 105_000))
+    def test_a_copy_that_has_never_run_may_outlive_the_guest(self):
+        self.assertEqual(self.last_hosts(100_000, (95_000, 130_000)), ["n1"])
+
+    def test_after_a_hand_over_either_host_may_cost_the_guest(self):
+        """The source may be lost before it has recorded that."""
+        self.word(100_200, "target: n1: g1: handed over live to host 3")
+        self.assertEqual(self.last_hosts(100_000, (95_000, 130_000)), ["n1", "n3"])
 
     def test_a_later_failure_does_not_hide_the_end_of_a_copy_that_has_run(self):
-        self.word(95_000, "target: n3: g1 runs here", host="n3")
-        self.word(117_000, "target: n3: g1 does not arrive here, and its QEMU", host="n3")
-        self.assertFalse(self.never_arrived(90_000, 105_000))
+        self.word(100_500, "target: n3: g1 runs here", host="n3")
+        self.word(135_000, "target: n3: g1 does not arrive here, and its QEMU", host="n3")
+        self.assertEqual(self.last_hosts(100_000, (95_000, 120_000), (121_000, 135_000)), ["n3"])
+
+    def test_the_second_attempt_says_nothing_of_the_first(self):
+        self.word(113_000, "target: n1: g1: handed over live to host 3")
+        self.word(113_500, "target: n3: g1 runs here", host="n3")
+        self.assertEqual(self.last_hosts(113_000, (100_000, 110_000), (111_000, 117_000)),
+                         ["n1", "n3"])
 
 
 if __name__ == "__main__":
