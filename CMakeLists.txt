@@ -53,8 +53,10 @@ endif()
 
 # mold links in a tenth of the time. What a release installs is linked by the system's linker.
 find_program(MOLD mold)
+# Debian 13's mold cannot read the script by which GCC links libatomic, and nothing needs it.
+set(WARDOM_MOLD_OPTIONS -fuse-ld=mold $<$<CXX_COMPILER_ID:GNU>:-fno-link-libatomic>)
 if(MOLD AND NOT CMAKE_UNITY_BUILD)
-  add_link_options(-fuse-ld=mold)
+  add_link_options(${WARDOM_MOLD_OPTIONS})
 endif()
 
 include(cmake/boost.cmake)
