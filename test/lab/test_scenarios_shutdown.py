@@ -411,6 +411,17 @@ class SlowPowerOff(ShutdownCase):
 
 
 @slow
+class UnansweredPowerOff(ShutdownCase):
+    def reset(self) -> None:
+        """No test follows."""
+
+    def test_a_host_that_obeys_after_the_last_order_is_not_said_to_stay_on(self) -> None:
+        self.cluster.install_script("n3", "/usr/sbin/systemctl", SLOW_POWER_OFF.format(17))
+        self.shut_down("n1")
+        self.await_hosts_off("n1", "n2", "n3")
+
+
+@slow
 class HungPowerOff(ShutdownCase):
     def reset(self) -> None:
         """No test follows."""

@@ -63,19 +63,28 @@ std::string power_off_by_shell(LocalDomain& domain, const HostConfig& host) {
          (ran ? remote::last_words(ran.value().err) : ran.error().message) + ")";
 }
 
-// Likewise.
-std::string power_off_other(LocalDomain& domain, const HostConfig& host) {
+bool has_left(const std::optional<api::Status>& status, const HostConfig& host) {
+  return status && status->state_of(host.name) == api::HostState::left;
+}
+
+struct PowerOffAttempt {
+  std::string error;  // empty: it powers off
+  // Its wardomd may take longer for Pacemaker and systemd than the orders wait.
+  bool unanswered{false};
+};
+
+PowerOffAttempt power_off_other(LocalDomain& domain, const HostConfig& host) {
+  bool unanswered = false;
   for (int tries = 0; tries < kOrderTries; ++tries) {
     const auto answer = send_order(host, api::PowerDownStep::host);
     if (answer.reply) return {};
     std::this_thread::sleep_for(kOrderPause);
     // Its wardomd may have been stopped before it could answer.
-    if (const auto status = view_once<api::GetStatus>();
-        status && status->state_of(host.name) == api::HostState::left)
-      return {};
-    if (!answer.host_silent && tries > 0) break;
+    if (has_left(view_once<api::GetStatus>(), host)) return {};
+    unanswered = answer.host_silent;
+    if (!unanswered && tries > 0) break;
   }
-  return power_off_by_shell(domain, host);
+  return {power_off_by_shell(domain, host), unanswered};
 }
 
 }  // namespace
@@ -129,36 +138,40 @@ std::vector<HostLeftOn> power_off(LocalDomain& domain,
   std::ignore = domain.ssh().run(self, {{"systemctl", "stop", "--no-block", "pacemaker"}});
   const auto others = hosts.size() - 1;
   auto status = view_once<api::GetStatus>();
-  std::vector<std::string> errors(hosts.size());
+  std::vector<PowerOffAttempt> attempts(hosts.size());
   // ssh may take long, and this host has little time once the others take their grants and Ceph
   // away.
   domain.ssh().for_each(others, [&](std::size_t at) {
-    if (!is_heard(status, *hosts[at])) errors[at] = power_off_by_shell(domain, *hosts[at]);
+    if (!is_heard(status, *hosts[at])) attempts[at].error = power_off_by_shell(domain, *hosts[at]);
   });
   domain.ssh().for_each(others, [&](std::size_t at) {
-    if (is_heard(status, *hosts[at])) errors[at] = power_off_other(domain, *hosts[at]);
+    if (is_heard(status, *hosts[at])) attempts[at] = power_off_other(domain, *hosts[at]);
   });
   const auto lingers = [&](std::size_t at) {
-    return errors[at].empty() && is_heard(status, *hosts[at]);
+    return (attempts[at].error.empty() || attempts[at].unanswered) && is_heard(status, *hosts[at]);
   };
   const bool hurries = status && (!status->volume_read || status->on_grants_ms);
   const auto timeout = hurries ? kHostsGoInOutageWithin : kHostsGoWithin;
   static_cast<void>(await(timeout, [&]() -> Outcome<std::string> {
     status = view_once<api::GetStatus>();
     for (std::size_t at = 0; at < others; ++at)
+      if (attempts[at].unanswered && has_left(status, *hosts[at])) attempts[at] = {};
+    for (std::size_t at = 0; at < others; ++at)
       if (lingers(at)) return hosts[at]->name;
     return std::string();
   }));
-  for (std::size_t at = 0; at < others; ++at)
-    if (lingers(at) && hurries)
+  for (std::size_t at = 0; at < others; ++at) {
+    if (!lingers(at) || !attempts[at].error.empty()) continue;
+    if (hurries)
       tell(hosts[at]->name +
            " has taken the order; in an outage this host cannot wait to see it go");
-    else if (lingers(at))
-      errors[at] = "it has taken the order, and still runs " + to_text(timeout) + " later";
-  errors.back() = power_off_by_shell(domain, *hosts.back());
+    else
+      attempts[at].error = "it has taken the order, and still runs " + to_text(timeout) + " later";
+  }
+  attempts.back().error = power_off_by_shell(domain, *hosts.back());
   std::vector<HostLeftOn> left;
   for (std::size_t at = 0; at < hosts.size(); ++at)
-    if (!errors[at].empty()) left.push_back({hosts[at]->name, errors[at]});
+    if (!attempts[at].error.empty()) left.push_back({hosts[at]->name, attempts[at].error});
   return left;
 }
 
