@@ -85,9 +85,15 @@ bool has_outlasted_its_holder(const Board& board, const DownGuest& guest,
 bool starts_after_holders_reboot(const Board& board, const DownGuest& guest,
                                  const std::vector<HostView>& hosts) {
   const auto& record = *board.guests().at(guest.guest).record();
-  return guest.kind == DownGuest::Kind::starting && is_active(record.entry->phase) &&
-         record.entry->wanted == Wanted::running &&
-         has_booted_since(find_host(hosts, record.host), record.entry->holder);
+  const auto& entry = *record.entry;
+  if (guest.kind != DownGuest::Kind::starting || !is_active(entry.phase) ||
+      entry.wanted != Wanted::running)
+    return false;
+  // A claim on the same host has replaced the record of the boot that lost the guest.
+  const auto* verdict = board.verdicts().find(record.host);
+  if (verdict != nullptr && !entry.recovery.is_zero() && entry.recovery == verdict->recovery)
+    return true;
+  return has_booted_since(find_host(hosts, record.host), entry.holder);
 }
 
 // In post-copy the source's record stands for a guest that runs on the target.
