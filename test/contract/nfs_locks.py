@@ -21,8 +21,10 @@ from pathlib import Path
 PORT = 2049
 SILENT = "192.0.2.9"  # no route leads there
 CREATE_SESSION, DELAY, DENIED, CLID_INUSE, BADSESSION = 43, 10008, 10010, 10017, 10052
+# Without Allow_Set_Io_Flusher_Fail, Ganesha 6 needs CAP_SYS_RESOURCE. Ganesha 4 ignores it.
 CONFIG = """
-NFS_CORE_PARAM {{ Protocols = 4; Enable_NLM = false; Enable_RQUOTA = false; Enable_UDP = false; }}
+NFS_CORE_PARAM {{ Protocols = 4; Enable_NLM = false; Enable_RQUOTA = false; Enable_UDP = false;
+                  Allow_Set_Io_Flusher_Fail = true; }}
 NFSv4 {{ Graceless = true; Lease_Lifetime = 90; RecoveryRoot = "{folder}"; }}
 EXPORT {{ Export_Id = 1; Path = "/guests"; Pseudo = "/guests"; Access_Type = RW; Squash = None;
           Protocols = 4; FSAL {{ Name = MEM; }} }}
