@@ -71,6 +71,9 @@ struct PowerOffAttempt {
   std::string error;  // empty: it powers off
   // Its wardomd may take longer for Pacemaker and systemd than the orders wait.
   bool unanswered{false};
+
+  [[nodiscard]] bool order_taken() const { return error.empty(); }
+  [[nodiscard]] bool may_power_off() const { return order_taken() || unanswered; }
 };
 
 PowerOffAttempt power_off_other(LocalDomain& domain, const HostConfig& host) {
@@ -147,9 +150,6 @@ std::vector<HostLeftOn> power_off(LocalDomain& domain,
   domain.ssh().for_each(others, [&](std::size_t at) {
     if (is_heard(status, *hosts[at])) attempts[at] = power_off_other(domain, *hosts[at]);
   });
-  const auto lingers = [&](std::size_t at) {
-    return (attempts[at].error.empty() || attempts[at].unanswered) && is_heard(status, *hosts[at]);
-  };
   const bool hurries = status && (!status->volume_read || status->on_grants_ms);
   const auto timeout = hurries ? kHostsGoInOutageWithin : kHostsGoWithin;
   static_cast<void>(await(timeout, [&]() -> Outcome<std::string> {
@@ -157,11 +157,11 @@ std::vector<HostLeftOn> power_off(LocalDomain& domain,
     for (std::size_t at = 0; at < others; ++at)
       if (attempts[at].unanswered && has_left(status, *hosts[at])) attempts[at] = {};
     for (std::size_t at = 0; at < others; ++at)
-      if (lingers(at)) return hosts[at]->name;
+      if (attempts[at].may_power_off() && is_heard(status, *hosts[at])) return hosts[at]->name;
     return std::string();
   }));
   for (std::size_t at = 0; at < others; ++at) {
-    if (!lingers(at) || !attempts[at].error.empty()) continue;
+    if (!attempts[at].order_taken() || !is_heard(status, *hosts[at])) continue;
     if (hurries)
       tell(hosts[at]->name +
            " has taken the order; in an outage this host cannot wait to see it go");
@@ -171,7 +171,7 @@ std::vector<HostLeftOn> power_off(LocalDomain& domain,
   attempts.back().error = power_off_by_shell(domain, *hosts.back());
   std::vector<HostLeftOn> left;
   for (std::size_t at = 0; at < hosts.size(); ++at)
-    if (!attempts[at].error.empty()) left.push_back({hosts[at]->name, attempts[at].error});
+    if (!attempts[at].order_taken()) left.push_back({hosts[at]->name, attempts[at].error});
   return left;
 }
 
