@@ -495,7 +495,7 @@ TEST_CASE_METHOD(Site, "guest_with_a_long_backing_chain_restarts_from_its_record
     return xml(top.insert(top.find("<target"), layers));
   };
   // Debian 13's libvirt cannot itself read QEMU's description of so many.
-  chained(100);
+  chained(100);  // writes g.xml
   const int images =
       has(sh("virsh create g.xml && virsh destroy g || true"), "nesting too deep") ? 24 : 100;
   run(chained(images));

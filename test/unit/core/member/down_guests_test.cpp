@@ -3,6 +3,7 @@
 #include <catch2/catch.hpp>
 #include <vector>
 
+#include "core/decider_samples.hpp"
 #include "test/unit/core/member/member_rig.hpp"
 
 namespace wardom::core::sample {
@@ -12,16 +13,12 @@ namespace {
 struct RebootedHostRig : MemberRig {
   DownGuests down{board, target, kSelf};
   std::vector<HostView> hosts{1};
-  Verdict verdict;
+  Verdict verdict = verdict_on(kThird, Proof::rebooted);
 
   RebootedHostRig() {
     hosts[0].host = kThird;
     hosts[0].incarnation = boot(6);
     hosts[0].judged.state = HostState::alive;
-    verdict.host = kThird;
-    verdict.incarnation = boot(5);
-    verdict.proof = Proof::rebooted;
-    verdict.recovery.bytes[0] = 1;
     Decision decision;
     decision.verdicts.push_back(verdict);
     store_lock(kPeer);
