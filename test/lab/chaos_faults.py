@@ -199,21 +199,25 @@ def out_of_memory(hands: Hands, fault: Fault) -> str:
                  for root, limit in MEMORY_CONTROLLERS if Path(root, "cgroup.procs").exists())
     directory, limit = group
     directory.mkdir()
-    try:
-        # While the group is empty: cgroup v1 refuses a limit below what it uses.
-        (directory / limit).write_text("0\n")
-        (directory / "cgroup.procs").write_text(f"{pid}\n")
-        deadline = time.monotonic() + fault.for_s
-        while Path(f"/proc/{pid}").exists() and time.monotonic() < deadline:
-            if fault.args["service"] in POKES:
-                hands.cluster.run(fault.host, "timeout", "1", *POKES[fault.args["service"]])
-            time.sleep(0.02)
-        by_kernel = not Path(f"/proc/{pid}").exists()
-        with contextlib.suppress(ProcessLookupError):
-            os.kill(pid, signal.SIGKILL)
-    finally:
-        remove_group(directory)
+    # While the group is empty: cgroup v1 refuses a limit below what it uses.
+    (directory / limit).write_text("0\n")
+    (directory / "cgroup.procs").write_text(f"{pid}\n")
+    deadline = time.monotonic() + fault.for_s
+    while Path(f"/proc/{pid}").exists() and time.monotonic() < deadline:
+        if fault.args["service"] in POKES:
+            hands.cluster.run(fault.host, "timeout", "1", *POKES[fault.args["service"]])
+        time.sleep(0.02)
+    by_kernel = not Path(f"/proc/{pid}").exists()
+    with contextlib.suppress(ProcessLookupError):
+        os.kill(pid, signal.SIGKILL)
     return "by the kernel" if by_kernel else "it wanted no page: killed"
+
+
+def remove_memory_groups(cluster: Cluster) -> None:
+    """Only when the lab is down: a killed process stays in its group while it waits for I/O."""
+    for root, _ in MEMORY_CONTROLLERS:
+        for directory in Path(root).glob(f"{cluster.name}-*"):
+            remove_group(directory)
 
 
 def remove_group(directory: Path) -> None:

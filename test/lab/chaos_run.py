@@ -19,7 +19,7 @@ from typing import Any
 import chaos_operations
 import chaos_schedule
 import safety
-from chaos_faults import TABLE, Hands, start_crashed
+from chaos_faults import TABLE, Hands, remove_memory_groups, start_crashed
 from chaos_judge import Act, Done, History, told, told_of_operations
 from chaos_schedule import Fault, Schedule
 from chaos_silence import SilenceWatch
@@ -102,6 +102,7 @@ class Run:
             return self.judge()
         finally:
             self.cluster.down()
+            remove_memory_groups(self.cluster)
 
     def acted(self, what: str, guest: str) -> None:
         self.acts.append(Act(run.now_ms(), what, guest))
