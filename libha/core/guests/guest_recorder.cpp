@@ -34,6 +34,14 @@ const GuestEntry* find_defined(const Board& board, const OwnTable& table, GuestI
   return had_by(*own) != Generation{} && had_by(*own) >= had_by(*record->entry) ? own : nullptr;
 }
 
+// Wardom renews its mark in the XML at each claim. The last check still holds then.
+need::Needs needs_with(const GuestEntry& own, const GuestDefinition& definition) {
+  if (need::has_kind(own.needs, need::kChecked) &&
+      revision_of(own.xml).own == revision_of(definition.xml).own)
+    return own.needs;
+  return need::carry_over(own.needs, definition.needs, own.guest);
+}
+
 }  // namespace
 
 // A stop by the guest itself or by its administrator is intended. A crash is not, nor is the
@@ -191,7 +199,7 @@ void GuestRecorder::adopt_edit(const GuestEntry& refusal, Turn& turn) {
 void GuestRecorder::write_definition(const UnrecordedDefinition& change) {
   const auto& definition = change.definition;
   auto* changed = table_.change(definition.guest);
-  auto needs = need::carry_over(changed->needs, definition.needs, definition.guest);
+  auto needs = needs_with(*changed, definition);
   copy_definition(*changed, definition);
   changed->needs = std::move(needs);
   changed->defined_at = change.defined_at;
@@ -206,7 +214,7 @@ std::vector<UnrecordedDefinition> GuestRecorder::unrecorded() const {
         change == changes_.end() ? nullptr : find_defined(board_, table_, stored.guest);
     if (own == nullptr || !is_newer_than(change->second, table_.self(), stored)) continue;
     auto& told = list.emplace_back(change->second);
-    told.definition.needs = need::carry_over(own->needs, told.definition.needs, own->guest);
+    told.definition.needs = needs_with(*own, told.definition);
   }
   return list;
 }

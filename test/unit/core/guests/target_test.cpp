@@ -98,6 +98,24 @@ TEST_CASE_METHOD(TargetRig, "guest_is_not_yielded_before_its_definition_is_read"
   CHECK(target.table().guests.at(0).xml == "<domain>after a snapshot</domain>");
 }
 
+TEST_CASE_METHOD(TargetRig, "guest_stays_fenceable_until_more_than_its_mark_changes", "[target]") {
+  const std::string mark = R"(<metadata><wardom:guest generation="2"/></metadata>)";
+  auto own = held_entry();
+  own.xml = "<domain><disk/></domain>";
+  own.needs = {"checked:1", "fenceable:ceph:1"};
+  begin({own}, seen_as(Running::yes));
+
+  const auto marked = "<domain>" + mark + "<disk/></domain>";
+  target.on_definition({kWeb, "g1", marked}, turn);
+  REQUIRE(target.table().guests.at(0).xml == marked);
+  CHECK(target.table().guests.at(0).needs == own.needs);
+
+  target.on_definition({kWeb, "g1", "<domain>" + mark + "<disk/><disk/></domain>"}, turn);
+  CHECK(target.table().guests.at(0).needs == need::Needs{"checked:1"});
+  target.on_definition({kWeb, "g1", "<domain><disk/><disk/></domain>"}, turn);
+  CHECK(target.table().guests.at(0).needs == need::Needs{"checked:1"});
+}
+
 TEST_CASE_METHOD(TargetRig, "no_deadline_stays_in_the_past_while_nothing_can_be_done", "[target]") {
   auto own = held_entry();
   own.hand_over = HandOver{kPeer, Generation{4}};
