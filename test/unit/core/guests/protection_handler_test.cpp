@@ -39,6 +39,20 @@ TEST_CASE_METHOD(ProtectionRig, "image_that_needs_no_waiver_on_its_host_is_share
   CHECK(entry().local_disks.host == (disks_on == kSelf && !waived ? kNoHost : disks_on));
 }
 
+TEST_CASE_METHOD(ProtectionRig, "needs_of_an_older_definition_are_not_recorded",
+                 "[protection_handler]") {
+  const bool edited = GENERATE(true, false);
+  auto held = held_entry();
+  held.xml = "<domain><disk/></domain>";
+  held.needs = {"checked:1", "fenceable:ceph:1"};
+  const Protect again{kRequest, held};
+  if (edited) held.xml = "<domain><disk/><disk/></domain>";
+  held.needs = {"checked:1"};
+  load({held});
+  handler.on_protect(again, kPeer, turn);
+  CHECK(entry().needs == (edited ? held.needs : again.entry.needs));
+}
+
 TEST_CASE_METHOD(ProtectionRig, "unprotect_leaves_a_tombstone_and_replies_when_stored",
                  "[protection_handler]") {
   load_running();
