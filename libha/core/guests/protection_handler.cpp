@@ -87,9 +87,8 @@ void ProtectionHandler::update_protection(const Protect& protect) {
   auto& own = *table_.change(protect.entry.guest);
   copy_policy(own, protect.entry);
   own.waived = protect.entry.waived;
-  // After an edit during the request's check, its needs are those of an older definition.
-  if (own.xml.empty() || revision_of(own.xml).own == revision_of(protect.entry.xml).own)
-    own.needs = protect.entry.needs;
+  // The request's needs hold only for the definition that it checked.
+  if (have_same_revision(own.xml, protect.entry.xml)) own.needs = protect.entry.needs;
   if (own.local_disks.host == table_.self() && table_.holds(own) && !own.hand_over &&
       own.xml == protect.entry.xml)
     forget_shared_images(own);

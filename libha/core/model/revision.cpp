@@ -36,4 +36,8 @@ Revision revision_of(std::string_view xml) {
   return revision;
 }
 
+bool have_same_revision(std::string_view xml, std::string_view other) {
+  return xml == other || revision_of(xml).own == revision_of(other).own;
+}
+
 }  // namespace wardom::core

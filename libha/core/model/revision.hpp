@@ -21,4 +21,7 @@ struct Revision {
 
 Revision revision_of(std::string_view xml);
 
+// They differ in nothing but Wardom's mark, white space and quotes.
+bool have_same_revision(std::string_view xml, std::string_view other);
+
 }  // namespace wardom::core

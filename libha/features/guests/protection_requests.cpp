@@ -9,6 +9,7 @@
 #include "libha/core/base/exit_codes.hpp"
 #include "libha/core/guests/disk_record.hpp"
 #include "libha/core/model/needs.hpp"
+#include "libha/core/model/revision.hpp"
 #include "libha/features/guests/admission.hpp"
 #include "libha/features/guests/copy_search.hpp"
 #include "libha/features/guests/guest_names.hpp"
@@ -59,6 +60,19 @@ needs::Subject subject_of(const Sight& sight, GuestId guest, const std::string& 
         (bound != kNoHost && one.starts_with(need::kLocalImage)))
       subject.recorded.push_back(one);
   return subject;
+}
+
+// The core takes the needs of a repeated protect only if it checked the recorded definition.
+control::Answer warn_if_overtaken(const Sight& sight, const GuestEntry& checked,
+                                  control::Answer answer) {
+  const auto view = sight.loop.member().guest_called(to_uuid(checked.guest));
+  if (!view || view->owner != sight.self.id ||
+      core::have_same_revision(view->entry.xml, checked.xml))
+    return answer;
+  return with_notes(std::move(answer),
+                    {.warning = "the definition that was checked is not the recorded one, perhaps "
+                                "because of an edit just now, so its recorded needs stay; repeat "
+                                "the command to replace them"});
 }
 
 }  // namespace
@@ -219,8 +233,9 @@ void ProtectionRequests::submit_protection(const port::ActDone& done, Protecting
     return;
   conflict_(done.xml, [this, protect, answer](std::optional<std::string> why) {
     if (why) return answer(reply_error(kRefused, std::move(*why)));
-    core_.unless_owned_elsewhere(protect.entry, answer,
-                                 [this, protect, answer] { core_.submit(protect, answer); });
+    core_.unless_owned_elsewhere(protect.entry, answer, [this, protect, answer] {
+      core_.submit(protect, warn_if_overtaken(core_.sight(), protect.entry, answer));
+    });
   });
 }
 
