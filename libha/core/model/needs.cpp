@@ -54,6 +54,9 @@ Needs fit(const Needs& wanted, GuestId guest) {
     kept = {make(kRest, to_uuid(guest))};
     for (const auto& need : wanted)
       if (fits(need) && kept.size() < kMaxNeeds) kept.insert(need);
+    const auto is_store = [](const std::string& need) { return need.starts_with(kFenceable); };
+    const auto is_lost = [&](const auto& need) { return is_store(need) && !kept.contains(need); };
+    if (std::ranges::any_of(wanted, is_lost)) std::erase_if(kept, is_store);
   }
   return {kept.begin(), kept.end()};
 }

@@ -111,7 +111,7 @@ std::vector<std::string> names(const Needs& needs, std::string_view kind);
 bool has_kind(const Needs& needs, std::string_view kind);
 
 // Sorted, unique, within kMaxNeeds and kMaxOfferBytes. The first ones of `wanted` are kept; if any
-// is left out, kRest stands for it.
+// is left out, kRest stands for it. Of kFenceable, all are kept or none.
 Needs fit(const Needs& wanted, GuestId guest);
 
 // The needs of a changed definition until it is checked: those of its XML, and what the last check

@@ -131,6 +131,15 @@ TEST_CASE_METHOD(Storage, "check_a_change_before_the_start_if_its_host_died_firs
   CHECK_THAT(change(local + "/a"), Catch::Contains("file:" + local + "/a"));
 }
 
+TEST_CASE("needs_that_do_not_fit_keep_all_fenceable_stores_or_none") {
+  const std::size_t room = GENERATE(1, 2);
+  Words wanted;
+  while (wanted.size() + room + 1 < kMaxNeeds)
+    wanted.push_back("path:/" + std::to_string(wanted.size()));
+  wanted.insert(wanted.end(), {"fenceable:ceph:1", "fenceable:ceph:2", "disk:/a", "disk:/b"});
+  CHECK(need::names(need::fit(wanted, GuestId{}), need::kFenceable).size() == (room == 2 ? 2 : 0));
+}
+
 TEST_CASE_METHOD(Storage, "keep_an_unsafe_definition_on_its_host") {
   const auto entry = entry_of(*this, guest(disk(local + "/a")));
   auto seeker = core::seeker_of(entry, entry);
