@@ -36,8 +36,7 @@ const GuestEntry* find_defined(const Board& board, const OwnTable& table, GuestI
 
 // Wardom renews its mark in the XML at each claim. The last check still holds then.
 need::Needs needs_with(const GuestEntry& own, const GuestDefinition& definition) {
-  if (need::has_kind(own.needs, need::kChecked) &&
-      revision_of(own.xml).own == revision_of(definition.xml).own)
+  if (need::has_kind(own.needs, need::kChecked) && have_same_revision(own.xml, definition.xml))
     return own.needs;
   return need::carry_over(own.needs, definition.needs, own.guest);
 }
@@ -249,9 +248,10 @@ bool GuestRecorder::has_recorded_all() const {
          !reads_all_ && unread_.empty();
 }
 
+// An audit keeps some of the needs that it began with, which a protect may have cleared since.
 void GuestRecorder::record_checked_needs(const GuestDefinition& definition) {
   const auto* own = find_defined(board_, table_, definition.guest);
-  if (own != nullptr && own->xml == definition.xml)
+  if (own != nullptr && own->xml == definition.xml && own->needs == definition.audited_needs)
     table_.change(definition.guest)->needs = definition.needs;
 }
 

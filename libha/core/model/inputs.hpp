@@ -205,6 +205,8 @@ struct GuestDefinition {
   std::uint64_t memory_kib{0};
   std::uint32_t vcpus{0};
   std::vector<std::string> needs{};  // GuestEntry
+  // Only in the result of an audit: the entry's needs when that audit began.
+  std::vector<std::string> audited_needs{};
 };
 // As another host has announced it (unrecorded.hpp).
 struct UnrecordedDefinition {

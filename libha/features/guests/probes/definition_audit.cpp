@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 #include <set>
+#include <utility>
 
 #include "libha/core/model/local_disks.hpp"
 #include "libha/features/guests/disks/shared_images.hpp"
@@ -117,8 +118,11 @@ void DefinitionAudit::finish(GuestId guest, const Result<needs::Report>& result,
     outputs_.tell({core::Severity::warning, "libvirt", self_, guest, RecoveryId{}, core::Step::none,
                    report.name + " writes a waived block device, and starts on no host that has " +
                        "another one at its path; `wardomctl guest check` shows where it can run"});
-  recorded = found;
-  outputs_.record({guest, report.name, audited.subject.xml, 0, 0, std::move(found)});
+  outputs_.record({.guest = guest,
+                   .name = report.name,
+                   .xml = audited.subject.xml,
+                   .needs = found,
+                   .audited_needs = std::exchange(recorded, found)});
 }
 
 void DefinitionAudit::add_problems(std::vector<core::Problem>& problems) const {

@@ -50,6 +50,32 @@ TEST_CASE_METHOD(GuestsRig, "definition_is_unrecorded_until_it_is_stored", "[gue
   CHECK(recorder.unrecorded().empty());
 }
 
+TEST_CASE_METHOD(GuestsRig, "unrecorded_definition_is_fenceable_only_if_its_revision_was_checked",
+                 "[guest_recorder]") {
+  const bool edited = GENERATE(true, false);
+  auto own = held_entry();
+  own.xml = "<domain><disk/></domain>";
+  own.needs = {"checked:1", "fenceable:ceph:1"};
+  load({own});
+  const std::string marked = R"(<domain><metadata><wardom:guest generation="2"/></metadata>)";
+  recorder.record_definition(
+      {kWeb, "g1", marked + (edited ? "<disk/><disk/></domain>" : "<disk/></domain>")}, turn);
+  REQUIRE(recorder.unrecorded().size() == 1);
+  CHECK(recorder.unrecorded()[0].definition.needs ==
+        (edited ? need::Needs{"checked:1"} : own.needs));
+}
+
+TEST_CASE_METHOD(GuestsRig, "late_audit_does_not_bring_back_a_cleared_need", "[guest_recorder]") {
+  auto own = held_entry();
+  own.needs = {"checked:1"};
+  load({own});
+  recorder.record_checked_needs(
+      {kWeb, "g1", own.xml, 0, 0, {"checked:2", "state:/lost"}, {"checked:1", "state:/lost"}});
+  CHECK(entry().needs == own.needs);
+  recorder.record_checked_needs({kWeb, "g1", own.xml, 0, 0, {"checked:2"}, own.needs});
+  CHECK(entry().needs == need::Needs{"checked:2"});
+}
+
 TEST_CASE_METHOD(GuestsRig, "edit_of_a_yielded_guest_is_newer_whatever_the_clock",
                  "[guest_recorder]") {
   auto yielded = entry_in(GuestPhase::yielded);
