@@ -219,6 +219,11 @@ class RestoredFromABackup(ShutdownCase):
     def reset(self) -> None:
         """No test follows."""
 
+    def boot_and_stop_guest(self) -> None:
+        self.cluster.lab("cut", "n2")
+        self.cluster.heal()
+        self.ctl("n2", "guest", "stop", "g2")
+
     def test_guest_stop_keeps_the_record(self) -> None:
         file = "/etc/libvirt/qemu/g2.xml"
         self.cluster.must("n2", "virsh", "desc", "g2", "--config", "of-a-backup")
@@ -229,14 +234,26 @@ class RestoredFromABackup(ShutdownCase):
         self.ctl("n1", "disarm")
         self.shut_down("n1", "--guests-only")
         self.cluster.must("n2", "tee", file, stdin=backup)
-        self.cluster.lab("cut", "n2")
-        self.cluster.heal()
-        self.ctl("n2", "guest", "stop", "g2")
+        self.boot_and_stop_guest()
         self.ctl("n1", "arm")
         self.ctl("n1", "guest", "start", "g2")
         [host] = self.where()["g2"]
         self.assertIn("of-today", self.cluster.must(host, "virsh", "desc", "g2"))
         self.cluster.must("n2", "grep", "-rq", "of-a-backup", "/var/lib/wardom/definitions")
+
+
+@slow
+class RestoredWithALateLibvirtd(RestoredFromABackup):
+    def boot_and_stop_guest(self) -> None:
+        self.cluster.ask_manager("n2", "not-at-boot", "libvirtd")
+        self.cluster.lab("cut", "n2")
+        self.await_state("n2", "suspect", "n1")
+        self.cluster.lab("power", "n2", "on")
+        self.await_state("n2", "alive", "n1", "n2")
+        stop = self.start("n2", "guest", "stop", "g2")
+        self.quiet_watch(5.0)
+        self.cluster.lab("service", "n2", "libvirtd", "start")
+        self.ended(stop)
 
 
 @slow

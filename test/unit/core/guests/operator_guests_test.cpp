@@ -195,6 +195,18 @@ TEST_CASE_METHOD(OperatorRig, "operator_stop_replaces_a_stale_definition_before_
   }
 }
 
+TEST_CASE_METHOD(OperatorRig, "operator_stop_claims_nothing_while_libvirt_is_away",
+                 "[operator_guests]") {
+  load({entry_in(GuestPhase::yielded)});
+  guests.on_disconnected("it has not started yet", turn);
+  command(GENERATE(GuestVerb::stop, GuestVerb::adopt));
+  CHECK_FALSE(requests.contains(kWeb));
+  CHECK(orders.replies.empty());
+  guests.on_connected();
+  commands.tick(turn);
+  CHECK(requests.contains(kWeb));
+}
+
 TEST_CASE_METHOD(OperatorRig, "operator_stop_is_not_done_while_a_start_is_assigned",
                  "[operator_guests]") {
   auto off = entry_in(GuestPhase::yielded);
