@@ -28,7 +28,9 @@ const GuestEntry* find_defined(const Board& board, const OwnTable& table, GuestI
   const auto* own = table.find(guest);
   if (own == nullptr || table.holds(*own)) return own;
   const auto* record = find_record(board, guest);
-  if (record == nullptr || table.owns(*own) || own->hand_over || own->xml.empty() ||
+  // A migration that an earlier boot began changes libvirt's definition no more.
+  const bool migrates = own->hand_over && table.is_mine(*own);
+  if (record == nullptr || table.owns(*own) || migrates || own->xml.empty() ||
       (own->manager == Manager::pacemaker && own->wanted == Wanted::stopped))
     return nullptr;
   return had_by(*own) != Generation{} && had_by(*own) >= had_by(*record->entry) ? own : nullptr;

@@ -111,6 +111,18 @@ TEST_CASE_METHOD(GuestsRig, "definition_outranks_what_an_earlier_daemon_announce
   CHECK(entry().defined_at > announced_at);
 }
 
+TEST_CASE_METHOD(GuestsRig, "backup_is_stale_after_a_boot_in_a_migration", "[guest_recorder]") {
+  auto sent = held_entry();
+  --sent.holder.number;
+  sent.hand_over = HandOver{kPeer, Generation{4}};
+  sent.xml = R"(<domain><wardom:guest revision="2"/><today/></domain>)";
+  load({sent});
+  recorder.record_definition({kWeb, "g1", R"(<domain><wardom:guest revision="1"/></domain>)"},
+                             turn);
+  CHECK(recorder.is_copy_rejected(entry()));
+  CHECK(entry().xml == sent.xml);
+}
+
 TEST_CASE_METHOD(GuestsRig, "definition_outlasts_a_reload_of_the_table", "[guest_recorder]") {
   load_running();
   recorder.record_definition({kWeb, "g1", "<new/>"}, turn);
