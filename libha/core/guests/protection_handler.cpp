@@ -12,6 +12,21 @@
 #include "libha/core/model/replicas.hpp"
 
 namespace wardom::core {
+namespace {
+
+// Of a guest that is off and was last on this host. The recorder replaces such a copy.
+bool is_older_than_own_record(const Board& board, const GuestEntry& offered, HostId self) {
+  const auto* record = find_record(board, offered.guest);
+  if (offered.wanted == Wanted::running || record == nullptr || record->host != self ||
+      record->entry->manager != Manager::wardom)
+    return false;
+  const auto copy = revision_of(offered.xml);
+  const auto recorded = revision_of(record->entry->xml);
+  return !copy.marked.empty() && !recorded.marked.empty() && !copy.is_akin_to(recorded) &&
+         copy.marked != recorded.own;
+}
+
+}  // namespace
 
 void ProtectionHandler::on_protect(const Protect& protect, HostId decider, Turn& turn) {
   const auto reject = [&](int exit_code, std::string why) {
@@ -58,6 +73,11 @@ void ProtectionHandler::on_protect(const Protect& protect, HostId decider, Turn&
     return reject(3, name + " is protected already, and " + host_text(later) +
                          " has had it since its definition on " + host_text(table_.self()) +
                          " was used; `wardomctl guest start` and `guest set` go by the newer one");
+  if (is_older_than_own_record(board_, protect.entry, table_.self()))
+    return reject(1, name + " is protected already, and its definition on " +
+                         host_text(table_.self()) +
+                         " is older than its record, perhaps from a backup; `wardomctl guest "
+                         "start` and `guest set` go by the record");
   if (table_.entries().size() >= kMaxGuestsPerHost)
     return reject(1, "this host's table is full: " + std::to_string(kMaxGuestsPerHost) + " guests");
   if (const auto* earlier = requests_.find(guest);

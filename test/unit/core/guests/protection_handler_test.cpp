@@ -24,6 +24,22 @@ TEST_CASE_METHOD(ProtectionRig, "guest_of_another_host_is_protected_only_after_i
   CHECK(requests.contains(kWeb));
 }
 
+TEST_CASE_METHOD(ProtectionRig, "backup_on_the_last_host_does_not_replace_the_record",
+                 "[protection_handler]") {
+  auto recorded = entry_in(GuestPhase::yielded);
+  recorded.anew = Anew::anywhere;
+  recorded.xml = R"(<domain><wardom:guest revision="2"/><today/></domain>)";
+  load({recorded});
+  auto offered = held_entry();
+  offered.wanted = Wanted::stopped;
+  const bool is_backup = GENERATE(true, false);
+  offered.xml = is_backup ? R"(<domain><wardom:guest revision="1"/></domain>)"
+                          : R"(<domain><wardom:guest revision="2"/><edited/></domain>)";
+  handler.on_protect({kRequest, offered}, kPeer, turn);
+  CHECK(requests.contains(kWeb) == !is_backup);
+  if (is_backup) CHECK(mentions(take_reply().text, "older than its record"));
+}
+
 TEST_CASE_METHOD(ProtectionRig, "image_that_needs_no_waiver_on_its_host_is_shared",
                  "[protection_handler]") {
   const HostId disks_on = GENERATE(kSelf, kPeer);
