@@ -23,11 +23,8 @@ void DefinitionCopies::on_libvirt_disconnected() {
 
 bool DefinitionCopies::was_restored(const GuestEntry& record) const {
   const auto found = copies_.find(record.guest);
-  if (found == copies_.end() || !found->second.changed_unwatched) return false;
-  const auto& copy = found->second.revision;
-  const auto recorded = revision_of(record.xml);
-  return !copy.marked.empty() && !recorded.marked.empty() && !copy.is_akin_to(recorded) &&
-         copy.marked != recorded.own;
+  return found != copies_.end() && found->second.changed_unwatched &&
+         found->second.revision.is_older_than(revision_of(record.xml));
 }
 
 Lineage DefinitionCopies::lineage(const GuestEntry& record, bool last_host) const {

@@ -49,6 +49,8 @@ class GuestRecorder {
   void read_definition(GuestId guest) { unread_[guest].reset(); }
   void read_all_definitions() { reads_all_ = true; }
   bool awaits_definition(GuestId guest) const;
+  // libvirt answers, and the guest's definition has been read. Until then it may be a backup.
+  bool knows_copy(GuestId guest) const { return guests_.responsive() && !awaits_definition(guest); }
   void tick(Turn& turn);
   void on_described(const ActDone& done, Instant now);
   Instant next_deadline() const;

@@ -208,8 +208,7 @@ OperatorGuests::Progress OperatorGuests::stop_unheld(Pending& pending, Turn& tur
   if (const auto* unrecorded = board_.unrecorded_definition(guest))
     copy_definition(entry, *unrecorded);
   // libvirt's copy must be read first: once the guest is held, even a backup counts as an edit.
-  if (pending.defining || !guests_.responsive() || recorder_.awaits_definition(guest))
-    return std::nullopt;
+  if (pending.defining || !recorder_.knows_copy(guest)) return std::nullopt;
   const auto* seen = guests_.find(guest);
   const bool has_copy = seen != nullptr && (seen->defined || runs(seen));
   if (facts.record()->host != table_.self() || recorder_.has_stale_copy(guest) ||

@@ -12,21 +12,6 @@
 #include "libha/core/model/replicas.hpp"
 
 namespace wardom::core {
-namespace {
-
-// Of a guest that is off and was last on this host. The recorder replaces such a copy.
-bool is_older_than_own_record(const Board& board, const GuestEntry& offered, HostId self) {
-  const auto* record = find_record(board, offered.guest);
-  if (offered.wanted == Wanted::running || record == nullptr || record->host != self ||
-      record->entry->manager != Manager::wardom)
-    return false;
-  const auto copy = revision_of(offered.xml);
-  const auto recorded = revision_of(record->entry->xml);
-  return !copy.marked.empty() && !recorded.marked.empty() && !copy.is_akin_to(recorded) &&
-         copy.marked != recorded.own;
-}
-
-}  // namespace
 
 void ProtectionHandler::on_protect(const Protect& protect, HostId decider, Turn& turn) {
   const auto reject = [&](int exit_code, std::string why) {
@@ -69,15 +54,14 @@ void ProtectionHandler::on_protect(const Protect& protect, HostId decider, Turn&
           !(claim.host == table_.self() && table_.is_mine(*claim.entry)))
         return reject(3, name + " is protected and belongs to " + host_text(claim.host) +
                              " (incarnation " + to_text(claim.entry->holder) + ")");
-  if (const HostId later = later_holder(protect.entry); later != kNoHost)
-    return reject(3, name + " is protected already, and " + host_text(later) +
-                         " has had it since its definition on " + host_text(table_.self()) +
-                         " was used; `wardomctl guest start` and `guest set` go by the newer one");
-  if (is_older_than_own_record(board_, protect.entry, table_.self()))
-    return reject(1, name + " is protected already, and its definition on " +
-                         host_text(table_.self()) +
-                         " is older than its record, perhaps from a backup; `wardomctl guest "
-                         "start` and `guest set` go by the record");
+  if (const HostId newer = host_of_newer_record(protect.entry); newer != kNoHost) {
+    const auto definition = "its definition on " + host_text(table_.self());
+    const auto why = newer == table_.self()
+                         ? definition + " is older than its record, perhaps from a backup"
+                         : host_text(newer) + " has had it since " + definition + " was used";
+    return reject(3, name + " is protected already, and " + why +
+                         "; `wardomctl guest start` and `guest set` go by the newer one");
+  }
   if (table_.entries().size() >= kMaxGuestsPerHost)
     return reject(1, "this host's table is full: " + std::to_string(kMaxGuestsPerHost) + " guests");
   if (const auto* earlier = requests_.find(guest);
@@ -86,16 +70,17 @@ void ProtectionHandler::on_protect(const Protect& protect, HostId decider, Turn&
   requests_.add_protect(protect.request, protect.entry, turn);
 }
 
-// The host whose record would be replaced by what is left of an earlier stay here, or kNoHost.
-HostId ProtectionHandler::later_holder(const GuestEntry& offered) const {
+// The host whose record would be replaced by a backup, or by what is left of an earlier stay here,
+// or kNoHost.
+HostId ProtectionHandler::host_of_newer_record(const GuestEntry& offered) const {
   const auto* own = table_.find(offered.guest);
   const auto* record = find_record(board_, offered.guest);
-  if (offered.wanted == Wanted::running || record == nullptr || record->host == table_.self())
-    return kNoHost;
+  if (offered.wanted == Wanted::running || record == nullptr) return kNoHost;
   const auto& newer = *record->entry;
   if (newer.manager != Manager::wardom || newer.xml.empty()) return kNoHost;
   const auto copy = revision_of(offered.xml);
   const auto recorded = revision_of(newer.xml);
+  if (record->host == table_.self()) return copy.is_older_than(recorded) ? record->host : kNoHost;
   if (copy.own == recorded.own || copy.marked == recorded.own) return kNoHost;
   // Without a revision, only this host's entry tells it from a person's own file.
   const bool stale = !copy.marked.empty() || (own != nullptr && had_by(*own) != Generation{} &&

@@ -46,7 +46,7 @@ class ProtectionHandler {
     Instant since;  // all cells must be read by reads issued from here on
   };
 
-  HostId later_holder(const GuestEntry& offered) const;
+  HostId host_of_newer_record(const GuestEntry& offered) const;
   void update_protection(const Protect& protect);
   void end_protection(const Unprotect& unprotect, Turn& turn);
   bool may_be_taken_over(const GuestEntry& own, bool has_decider) const;

@@ -35,7 +35,7 @@ void Reclaimer::tick(bool machine_stops, Turn& turn) {
     return;
   }
   if (std::ranges::any_of(table_.entries(), [&](const GuestEntry& own) {
-        return (!guests_.responsive() || recorder_.awaits_definition(own.guest)) && is_unowned(own);
+        return !recorder_.knows_copy(own.guest) && is_unowned(own);
       })) {
     found_any_ = false;
     scanned_ = {};
@@ -60,8 +60,7 @@ bool Reclaimer::reclaim_now(GuestId guest, Turn& turn) {
     return false;
   const auto* leading = board_.leading_decision();
   if (leading != nullptr && leading->guardian != DomainId{}) return false;
-  if (leading == nullptr || !guests_.responsive() || recorder_.awaits_definition(guest))
-    return true;
+  if (leading == nullptr || !recorder_.knows_copy(guest)) return true;
   if (is_unowned(*own)) request(*own, turn);
   return requests_.contains(guest);
 }

@@ -16,6 +16,10 @@ struct Revision {
   bool is_akin_to(const Revision& other) const {
     return own == other.own || (!marked.empty() && marked == other.marked);
   }
+  // Both marks name a revision, and this is neither akin to the record nor an edit of it.
+  bool is_older_than(const Revision& record) const {
+    return !marked.empty() && !record.marked.empty() && !is_akin_to(record) && marked != record.own;
+  }
   bool has_changed_since_marked() const { return !marked.empty() && marked != own; }
 };
 

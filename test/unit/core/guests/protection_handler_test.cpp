@@ -37,7 +37,10 @@ TEST_CASE_METHOD(ProtectionRig, "backup_on_the_last_host_does_not_replace_the_re
                           : R"(<domain><wardom:guest revision="2"/><edited/></domain>)";
   handler.on_protect({kRequest, offered}, kPeer, turn);
   CHECK(requests.contains(kWeb) == !is_backup);
-  if (is_backup) CHECK(mentions(take_reply().text, "older than its record"));
+  if (!is_backup) return;
+  const auto reply = take_reply();
+  CHECK(reply.exit_code == 3);
+  CHECK(mentions(reply.text, "older than its record"));
 }
 
 TEST_CASE_METHOD(ProtectionRig, "image_that_needs_no_waiver_on_its_host_is_shared",
