@@ -1,5 +1,6 @@
 #include "libha/features/guests/protection_requests.hpp"
 
+#include <algorithm>
 #include <boost/json.hpp>
 #include <utility>
 
@@ -65,9 +66,13 @@ needs::Subject subject_of(const Sight& sight, GuestId guest, const std::string& 
 // The core takes the needs of a repeated protect only if it checked the recorded definition.
 control::Answer warn_if_overtaken(const Sight& sight, const GuestEntry& checked,
                                   control::Answer answer) {
-  const auto view = sight.loop.member().guest_called(to_uuid(checked.guest));
-  if (!view || view->owner != sight.self.id ||
-      core::have_same_revision(view->entry.xml, checked.xml))
+  const auto& member = sight.loop.member();
+  const auto view = member.guest_called(to_uuid(checked.guest));
+  // The own table has an edit before the view does.
+  const auto& entries = member.own_table().guests;
+  const auto own = std::ranges::find(entries, checked.guest, &GuestEntry::guest);
+  if (!view || view->owner != sight.self.id || own == entries.end() ||
+      core::have_same_revision(own->xml, checked.xml))
     return answer;
   return with_notes(std::move(answer),
                     {.warning = "the definition that was checked is not the recorded one, perhaps "
