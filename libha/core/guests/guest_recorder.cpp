@@ -33,6 +33,8 @@ const GuestEntry* find_defined(const Board& board, const OwnTable& table, GuestI
   if (record == nullptr || table.owns(*own) || migrates || own->xml.empty() ||
       (own->manager == Manager::pacemaker && own->wanted == Wanted::stopped))
     return nullptr;
+  // An incoming migration that never ended has left the guest with its source.
+  if (own->phase == GuestPhase::claimed_incoming && record->host != table.self()) return nullptr;
   return had_by(*own) != Generation{} && had_by(*own) >= had_by(*record->entry) ? own : nullptr;
 }
 

@@ -123,6 +123,20 @@ TEST_CASE_METHOD(GuestsRig, "backup_is_stale_after_a_boot_in_a_migration", "[gue
   CHECK(entry().xml == sent.xml);
 }
 
+TEST_CASE_METHOD(GuestsRig, "copy_on_a_rebooted_destination_is_not_recorded", "[guest_recorder]") {
+  auto source = held_entry();
+  stored[kPeer].guests = {source};
+  auto incoming = entry_in(GuestPhase::claimed_incoming);
+  --incoming.holder.number;
+  incoming.generation = source.generation.next();
+  incoming.hand_over = HandOver{kPeer, source.generation};
+  incoming.xml = "<old/>";
+  load({incoming});
+  recorder.record_definition({kWeb, "g1", "<old/>"}, turn);
+  recorder.record_definition({kWeb, "g1", "<edited/>"}, turn);
+  CHECK(entry().xml == incoming.xml);
+}
+
 TEST_CASE_METHOD(GuestsRig, "definition_outlasts_a_reload_of_the_table", "[guest_recorder]") {
   load_running();
   recorder.record_definition({kWeb, "g1", "<new/>"}, turn);
