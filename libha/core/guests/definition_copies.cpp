@@ -37,8 +37,7 @@ Lineage DefinitionCopies::lineage(const GuestEntry& record, bool last_host) cons
     return Lineage::same;
   if (copy.marked == recorded.own || (before && before->is_akin_to(recorded)))
     return Lineage::edited;
-  // The record is an edit too, after which the mark was not renewed.
-  const bool edited_again = copy.has_changed_since_marked() && copy.is_akin_to(recorded);
+  const bool edited_again = copy.is_edited_again(recorded);
   const bool from_own_file = before && copy.marked.empty();
   return last_host && (edited_again || from_own_file) ? Lineage::edited : Lineage::stale;
 }

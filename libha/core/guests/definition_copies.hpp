@@ -28,8 +28,8 @@ class DefinitionCopies {
   const GuestDefinition& at(GuestId guest) const { return copies_.at(guest).definition; }
   // `last_host`: no other host has had the guest since this one.
   Lineage lineage(const GuestEntry& record, bool last_host) const;
-  // The copy has changed while libvirtd was away, so not by a command, and its mark names an older
-  // revision than the record.
+  // The copy has changed while libvirtd was away, so not by a command, and is older than the
+  // record.
   bool was_restored(const GuestEntry& record) const;
 
  private:

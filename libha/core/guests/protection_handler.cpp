@@ -79,8 +79,11 @@ HostId ProtectionHandler::host_of_newer_record(const GuestEntry& offered) const 
   const auto& newer = *record->entry;
   if (newer.manager != Manager::wardom || newer.xml.empty()) return kNoHost;
   const auto copy = revision_of(offered.xml);
+  // The own table has an edit before the board does.
+  if (record->host == table_.self())
+    return copy.is_older_than(revision_of(own != nullptr ? own->xml : newer.xml)) ? record->host
+                                                                                  : kNoHost;
   const auto recorded = revision_of(newer.xml);
-  if (record->host == table_.self()) return copy.is_older_than(recorded) ? record->host : kNoHost;
   if (copy.own == recorded.own || copy.marked == recorded.own) return kNoHost;
   // Without a revision, only this host's entry tells it from a person's own file.
   const bool stale = !copy.marked.empty() || (own != nullptr && had_by(*own) != Generation{} &&

@@ -16,11 +16,16 @@ struct Revision {
   bool is_akin_to(const Revision& other) const {
     return own == other.own || (!marked.empty() && marked == other.marked);
   }
-  // Both marks name a revision, and this is neither akin to the record nor an edit of it.
-  bool is_older_than(const Revision& record) const {
-    return !marked.empty() && !record.marked.empty() && !is_akin_to(record) && marked != record.own;
-  }
   bool has_changed_since_marked() const { return !marked.empty() && marked != own; }
+  // The record is an edit too, after which the mark was not renewed.
+  bool is_edited_again(const Revision& record) const {
+    return has_changed_since_marked() && is_akin_to(record);
+  }
+  // On the record's own host: this has Wardom's mark, and is neither the record nor an edit of it.
+  bool is_older_than(const Revision& record) const {
+    return has_mark && !record.marked.empty() && own != record.own && marked != record.own &&
+           !is_edited_again(record);
+  }
 };
 
 Revision revision_of(std::string_view xml);

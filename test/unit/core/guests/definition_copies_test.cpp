@@ -53,6 +53,7 @@ TEST_CASE("an_older_file_that_appears_while_libvirtd_is_away_was_restored", "[de
   const auto [found, away, restored] = GENERATE_COPY(table<std::string, bool, bool>({
       {made_from("a", "a"), true, true},
       {made_from("a", "a"), false, false},
+      {"<domain><wardom:guest protected='yes'/></domain>", true, true},
       {made_from("b", "c"), true, false},
       {"<own/>", true, false},
   }));

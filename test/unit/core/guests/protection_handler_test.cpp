@@ -32,15 +32,33 @@ TEST_CASE_METHOD(ProtectionRig, "backup_on_the_last_host_does_not_replace_the_re
   load({recorded});
   auto offered = held_entry();
   offered.wanted = Wanted::stopped;
-  const bool is_backup = GENERATE(true, false);
-  offered.xml = is_backup ? R"(<domain><wardom:guest revision="1"/></domain>)"
-                          : R"(<domain><wardom:guest revision="2"/><edited/></domain>)";
+  const auto [xml, is_backup] = GENERATE(Catch::Generators::table<std::string, bool>({
+      {R"(<domain><wardom:guest revision="1"/></domain>)", true},
+      {R"(<domain><wardom:guest protected="yes"/></domain>)", true},
+      {R"(<domain><wardom:guest revision="2"/><edited/></domain>)", false},
+      {"<domain><own/></domain>", false},
+  }));
+  offered.xml = xml;
   handler.on_protect({kRequest, offered}, kPeer, turn);
   CHECK(requests.contains(kWeb) == !is_backup);
   if (!is_backup) return;
   const auto reply = take_reply();
   CHECK(reply.exit_code == 3);
   CHECK(mentions(reply.text, "older than its record"));
+}
+
+TEST_CASE_METHOD(ProtectionRig, "step_back_is_protected_before_its_record_is_stored",
+                 "[protection_handler]") {
+  auto recorded = entry_in(GuestPhase::yielded);
+  recorded.anew = Anew::anywhere;
+  recorded.xml = R"(<domain><wardom:guest revision="2"/><today/></domain>)";
+  load({recorded});
+  auto offered = held_entry();
+  offered.wanted = Wanted::stopped;
+  offered.xml = R"(<domain><wardom:guest revision="1"/></domain>)";
+  table.change(kWeb)->xml = offered.xml;
+  handler.on_protect({kRequest, offered}, kPeer, turn);
+  CHECK(requests.contains(kWeb));
 }
 
 TEST_CASE_METHOD(ProtectionRig, "image_that_needs_no_waiver_on_its_host_is_shared",
