@@ -85,9 +85,10 @@ HostId ProtectionHandler::host_of_newer_record(const GuestEntry& offered) const 
                                                                                   : kNoHost;
   const auto recorded = revision_of(newer.xml);
   if (copy.own == recorded.own || copy.marked == recorded.own) return kNoHost;
-  // Without a revision, only this host's entry tells it from a person's own file.
-  const bool stale = !copy.marked.empty() || (own != nullptr && had_by(*own) != Generation{} &&
-                                              had_by(newer) > had_by(*own));
+  // Without a revision to go by, only this host's entry tells it from a person's own file.
+  const bool stale =
+      !copy.marked.empty() || copy.is_older_than(recorded) ||
+      (own != nullptr && had_by(*own) != Generation{} && had_by(newer) > had_by(*own));
   return stale ? record->host : kNoHost;
 }
 

@@ -21,7 +21,7 @@ struct Revision {
   bool is_edited_again(const Revision& record) const {
     return has_changed_since_marked() && is_akin_to(record);
   }
-  // On the record's own host: this has Wardom's mark, and is neither the record nor an edit of it.
+  // This has Wardom's mark, and is neither the record nor an edit of it.
   bool is_older_than(const Revision& record) const {
     return has_mark && !record.marked.empty() && own != record.own && marked != record.own &&
            !is_edited_again(record);

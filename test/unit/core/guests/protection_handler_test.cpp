@@ -139,4 +139,19 @@ TEST_CASE_METHOD(ProtectionRig, "definition_of_an_earlier_stay_does_not_replace_
   CHECK_FALSE(requests.contains(kWeb));
 }
 
+TEST_CASE_METHOD(ProtectionRig, "mark_without_a_revision_does_not_replace_a_record_with_one",
+                 "[protection_handler]") {
+  auto newer = held_entry(1, 4);
+  newer.xml = R"(<domain><wardom:guest revision="2"/><today/></domain>)";
+  stored[kThird].guests = {newer};
+  load();
+  pronounce_dead(kThird);
+  auto offered = held_entry();
+  offered.wanted = Wanted::stopped;
+  offered.xml = R"(<domain><wardom:guest protected="yes"/></domain>)";
+  handler.on_protect({kRequest, offered}, kPeer, turn);
+  CHECK(take_reply().exit_code == 3);
+  CHECK_FALSE(requests.contains(kWeb));
+}
+
 }  // namespace wardom::core::sample
