@@ -6,6 +6,12 @@ add_library(wardom_sim STATIC
   hung_libvirt.cpp ports.cpp quorum.cpp rollback.cpp run.cpp shutdown.cpp storage.cpp wiring.cpp world.cpp)
 target_include_directories(wardom_sim PUBLIC ${CMAKE_SOURCE_DIR})
 target_link_libraries(wardom_sim PUBLIC wardom_runtime wardom_disk)
+# Unoptimized and instrumented, the simulator is 150 times slower than in a release.
+if(WARDOM_SANITIZE MATCHES address)
+  foreach(part wardom_core wardom_wire wardom_runtime wardom_sim)
+    target_compile_options(${part} PRIVATE -O1)
+  endforeach()
+endif()
 add_executable(wardom-sim main.cpp)
 target_link_libraries(wardom-sim PRIVATE wardom_sim wardom_json)
 add_executable(wardom-sim-scale scale.cpp)
