@@ -222,4 +222,5 @@ set_tests_properties(sim.drbd sim.replay_drbd sim.nfs sim.seeds sim.five_hosts s
                      sim.restarts sim.replay_rollouts sim.ceph sim.replay_ceph sim.operations sim.replay_operations sim.domains_operations
                      sim.across sim.replay_across sim.replay_restarts sim.replay_domains_operations
                      PROPERTIES LABELS "sim;fast" TIMEOUT 300)
+set_tests_properties(sim.replay_long PROPERTIES COST 100)  # the longest starts first
 scale_timeouts_for_sanitizers()
