@@ -1,6 +1,5 @@
 #include "libha/features/guests/protection_requests.hpp"
 
-#include <algorithm>
 #include <boost/json.hpp>
 #include <utility>
 
@@ -17,6 +16,7 @@
 #include "libha/features/guests/guest_requests.hpp"
 #include "libha/features/guests/guest_rules.hpp"
 #include "libha/features/guests/needs/report_json.hpp"
+#include "libha/features/guests/own_entry.hpp"
 #include "libha/features/guests/pacemaker_settings.hpp"
 #include "libha/features/guests/rule_status.hpp"
 
@@ -63,21 +63,25 @@ needs::Subject subject_of(const Sight& sight, GuestId guest, const std::string& 
   return subject;
 }
 
-// The core takes the needs of a repeated protect only if it checked the recorded definition.
-control::Answer warn_if_overtaken(const Sight& sight, const GuestEntry& checked,
-                                  control::Answer answer) {
+// What the protect of a guest that is protected already does not achieve; empty if nothing.
+std::string warning_of_repeated_protect(const Sight& sight, const GuestEntry& checked) {
   const auto& member = sight.loop.member();
   const auto view = member.guest_called(to_uuid(checked.guest));
-  // The own table has an edit before the view does.
-  const auto& entries = member.own_table().guests;
-  const auto own = std::ranges::find(entries, checked.guest, &GuestEntry::guest);
-  if (!view || view->owner != sight.self.id || own == entries.end() ||
-      core::have_same_revision(own->xml, checked.xml))
-    return answer;
-  return with_notes(std::move(answer),
-                    {.warning = "the definition that was checked is not the recorded one, perhaps "
-                                "because of an edit just now, so its recorded needs stay; repeat "
-                                "the command to replace them"});
+  if (!view) return {};
+  std::vector<std::string> warnings;
+  if (view->entry.manager == Manager::pacemaker)
+    warnings.emplace_back(
+        "it was Pacemaker's, and is so again with the next monitor unless its resource is gone; "
+        "`wardomctl guest set` changes its rules without that");
+  // The core takes the needs only if the recorded definition was checked. The own table has an edit
+  // before the view does.
+  const auto* own = active_own_entry(member, checked.guest);
+  if (view->owner == sight.self.id && own != nullptr &&
+      !core::have_same_revision(own->xml, checked.xml))
+    warnings.emplace_back(
+        "the definition that was checked is not the recorded one, perhaps because of an edit just "
+        "now, so its recorded needs stay; repeat the command to replace them");
+  return joined(warnings, ". Also, ");
 }
 
 }  // namespace
@@ -103,13 +107,6 @@ void ProtectionRequests::protect(const Call<api::ProtectGuest>& call) {
     return call.fail(kUsage, "guest protect: it would be protected on " + sight.self.name +
                                  ", which is not the host of --disks-on; stop it, " +
                                  "unprotect it, and define it on that host");
-  if (const auto view = core_.sight().loop.member().guest_called(guest);
-      view && view->entry.manager == Manager::pacemaker)
-    protecting.answer = with_notes(
-        call.answer,
-        {.warning =
-             "it was Pacemaker's, and is so again with the next monitor unless its resource is "
-             "gone; `wardomctl guest set` changes its rules without that"});
   if (describing_.size() >= kMaxPending) return call.answer(too_many());
   const auto asked = core_.ticket();
   describing_.emplace(asked, std::move(protecting));
@@ -239,7 +236,8 @@ void ProtectionRequests::submit_protection(const port::ActDone& done, Protecting
   conflict_(done.xml, [this, protect, answer](std::optional<std::string> why) {
     if (why) return answer(reply_error(kRefused, std::move(*why)));
     core_.unless_owned_elsewhere(protect.entry, answer, [this, protect, answer] {
-      core_.submit(protect, warn_if_overtaken(core_.sight(), protect.entry, answer));
+      const auto warning = warning_of_repeated_protect(core_.sight(), protect.entry);
+      core_.submit(protect, with_notes(answer, {.warning = warning}));
     });
   });
 }

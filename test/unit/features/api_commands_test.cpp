@@ -153,22 +153,54 @@ TEST_CASE_METHOD(ApiFixture, "action_is_answered_when_the_core_replies") {
   CHECK(last_answer.at("error") == "n2 is not distrusted");
 }
 
-TEST_CASE_METHOD(ApiFixture, "protect_reaches_the_core_only_without_a_disk_conflict") {
-  const auto image = storage.nfs + "/a.qcow2";
-  needs_test::Storage::write(image, needs_test::overlay_of(""));
-  auto xml = samples::guest(needs_test::disk(image));
-  xml.replace(xml.find("kvm"), 3, "test");
-  xml.replace(xml.find("x86_64"), 6, "i686");
-  const GuestId guest{*parse_bits(samples::kUuid)};
-  run_until([&] { return libvirt_up; });
-  hypervisor.define(Ticket{1}, guest, xml);
-  run_until([&] { return !acts.empty(); });
-  REQUIRE(acts[0].error == "");
+namespace {
 
-  const auto protect = [&] {
+struct ProtectFixture : ApiFixture {
+  // Defines g1 with a disk of its own, and returns its XML.
+  std::string define(GuestId guest) {
+    const auto image = storage.nfs + "/a.qcow2";
+    needs_test::Storage::write(image, needs_test::overlay_of(""));
+    auto xml = samples::guest(needs_test::disk(image));
+    xml.replace(xml.find("kvm"), 3, "test");
+    xml.replace(xml.find("x86_64"), 6, "i686");
+    xml.replace(xml.find(samples::kUuid), to_uuid(guest).size(), to_uuid(guest));
+    run_until([&] { return libvirt_up; });
+    hypervisor.define(Ticket{1}, guest, xml);
+    run_until([&] { return !acts.empty(); });
+    REQUIRE(acts[0].error == "");
+    return xml;
+  }
+  void protect() {
+    submitted.clear();
     ask({{"do", "guest-protect"}, {"guest", "g1"}});
     run_until([&] { return !submitted.empty() || !last_answer.is_null(); });
-  };
+  }
+  // Of a protect that the core accepts.
+  std::string warning_of_protect() {
+    protect();
+    CAPTURE(last_answer);
+    REQUIRE(submitted.size() == 1);
+    to_core.on_reply({std::get<core::Protect>(submitted[0]).request, true, 0, ""});
+    const auto* warning = last_answer.at("result").as_object().if_contains("warning");
+    return warning != nullptr ? std::string(warning->as_string()) : "";
+  }
+};
+
+}  // namespace
+
+TEST_CASE_METHOD(ProtectFixture, "protect_warns_if_the_record_has_another_definition") {
+  hosts.emplace(1);
+  hosts->power_on();
+  hosts->run(sim::ms(5000));
+  define(hosts->domain.guests[0].id);
+  CHECK(warning_of_protect() == "");
+  hosts->protect_all_on(*hosts->domain.hosts[0]);  // with the simulator's XML
+  CHECK_THAT(warning_of_protect(), Catch::Contains("its recorded needs stay"));
+}
+
+TEST_CASE_METHOD(ProtectFixture, "protect_reaches_the_core_only_without_a_disk_conflict") {
+  const GuestId guest{*parse_bits(samples::kUuid)};
+  const auto xml = define(guest);
   SECTION("its disk is its own") {
     protect();
     CAPTURE(last_answer);
