@@ -66,15 +66,17 @@ class Ladder(ScenarioCase):
         guest, *_ = self.guests_of(victim)
         cut_ms = run.now_ms()
         self.cluster.lab("link", victim, "storage", "down")
+        # The link went down between the two: on a loaded machine the command takes seconds.
+        down_ms = self.cluster.events(cut_ms, "link storage down")[0]["t_ms"]
         killed_ms = eventually(f"{guest} is killed", lambda: self.stopped_ms(guest),
                                explain=self.cluster.picture)
         # Its last heartbeat was submitted up to one interval before the cut.
         self.assertGreater(killed_ms - cut_ms, (0.75 * T_F_S - SLACK_S) * 1000)
-        self.assertLess(killed_ms - cut_ms, (0.75 * T_F_S + SLACK_S) * 1000)
+        self.assertLess(killed_ms - down_ms, (0.75 * T_F_S + SLACK_S) * 1000)
         resets = eventually("the watchdog resets it", lambda: self.cluster.events(
             cut_ms, "watchdog resets"), explain=self.cluster.picture)
         self.assertEqual([event["host"] for event in resets], [victim])
-        self.assertLess(run.now_ms() - cut_ms, (T_F_S + W_S + SLACK_S) * 1000)
+        self.assertLess(resets[0]["t_ms"] - down_ms, (T_F_S + W_S + SLACK_S) * 1000)
         self.await_recovered(victim)
         self.assert_untouched(set(self.before) - set(self.guests_of(victim)))
 

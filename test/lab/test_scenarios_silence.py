@@ -10,7 +10,7 @@ import os
 import signal
 import unittest
 
-from scenario_support import ScenarioCase, bmc, eventually, lab_hosts, slow, views
+from scenario_support import ScenarioCase, bmc, each, eventually, lab_hosts, slow, views
 
 WATCH_S = 10.0
 # Where a false word would be believed, a guest would run elsewhere within two seconds.
@@ -200,8 +200,9 @@ class WithoutWatchdog(SilenceCase):
         """The one that is left has no majority: nobody decides, nothing starts, nothing is shot."""
         left = self.cluster.others(self.await_decider())[0]
         silent = self.cluster.others(left)
-        for host in silent:
-            self.cluster.lab("hang", host)
+        # Not by two commands: if they are timing.power_off_after apart, the first host is fenced.
+        record = self.cluster.record
+        each(lambda host: lab_hosts.hang(record, record.host(host)), silent)
         for host in silent:
             self.await_state(host, "suspect", left)
         self.quiet_watch(5.0)
