@@ -3,9 +3,10 @@
 
     test/lab/lanes.py [--lanes N] [--slow | --ci] [--second-try FILE] [MODULE[.CLASS[.TEST]]...]
 
-Default: 4 lanes, every test but the slow ones: those in slow_*.py, and those marked @slow. --slow
-runs only these. --ci runs only the classes of ci.txt, without their slow tests. What is named runs,
-slow or not.
+Default: every test but the slow ones: those in slow_*.py, and those marked @slow. --slow runs only
+these. --ci runs only the classes of ci.txt, without their slow tests. What is named runs, slow or not.
+
+Two classes run at a time, and up to N (default: 4) while the processors have room for them.
 
 A class's output is printed whole when it has ended. The last lines are unittest's, over all classes:
 "Ran N tests in S s" and "OK" or "FAILED (failures=N, ...)".
@@ -32,9 +33,11 @@ from collections import Counter
 from pathlib import Path
 
 import safety
+from lane_budget import LaneBudget, processor_time
 
 HERE = Path(__file__).resolve().parent
 LANES = 4
+SAMPLE_S = 5.0
 MOST_SECOND_TRIES = 3
 # Each needs two processors, or bounds the time of a guest's start. So they run one by one after the
 # others.
@@ -124,6 +127,18 @@ def queues(chosen: list[Job]) -> list[list[Job]]:
     return list(by_key.values())
 
 
+def run_in_lanes(waiting: list[list[Job]], most: int) -> list[tuple[Counter[str], list[str]]]:
+    budget = LaneBudget(most, processor_time())
+    started: list[concurrent.futures.Future[list[tuple[Counter[str], list[str]]]]] = []
+    with concurrent.futures.ThreadPoolExecutor(most) as pool:
+        for queue in waiting:
+            while len(running := [one for one in started if not one.done()]) >= budget.lanes():
+                concurrent.futures.wait(running, SAMPLE_S, concurrent.futures.FIRST_COMPLETED)
+                budget.record(len(running), processor_time())
+            started.append(pool.submit(lambda jobs: [run(*job) for job in jobs], queue))
+    return [result for one in started for result in one.result()]
+
+
 def try_again(totals: Counter[str], failed: list[str], listed_in: Path) -> None:
     """Replaces the failures in `totals` by those of a second try, if they may have one."""
     names = sorted(set(failed))
@@ -151,9 +166,7 @@ def main() -> int:
         parser.error("--ci takes no names")
     chosen = ci_classes() if arguments.ci else classes(arguments.names, arguments.slow)
     began = time.monotonic()
-    with concurrent.futures.ThreadPoolExecutor(max(1, arguments.lanes)) as pool:
-        by_queue = pool.map(lambda queue: [run(*job) for job in queue], queues(chosen))
-        ended = [result for results in by_queue for result in results]
+    ended = run_in_lanes(queues(chosen), max(1, arguments.lanes))
     ended += [run(name, tests) for name, tests in chosen if name in ALONE]
     totals = sum((counted for counted, _ in ended), Counter[str]())
     if arguments.second_try:

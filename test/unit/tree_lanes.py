@@ -1,4 +1,4 @@
-"""What test/lab/lanes.py tries a second time, with tests that go wrong only at their first run."""
+"""How many classes test/lab/lanes.py runs at once, and what it tries a second time."""
 
 import shutil
 import subprocess
@@ -8,6 +8,11 @@ import unittest
 from pathlib import Path
 
 LAB = Path(__file__).resolve().parents[1] / "lab"
+sys.path.insert(0, str(LAB))
+
+from lane_budget import LaneBudget, ProcessorTime
+
+# Its test goes wrong only at the first run.
 MODULE = """
 import contextlib, os, pathlib, unittest
 import safety
@@ -26,11 +31,34 @@ TWO_WRITERS = "safety.check_events([{'event': 'two writers'}])"
 CAUGHT = f"with contextlib.suppress(AssertionError): {TWO_WRITERS}"
 
 
+class Budget(unittest.TestCase):
+    def lanes_after(self, *percent_per_lab, most=4):
+        """Five minutes with each of these costs; the machine has no more than 100 percent."""
+        now = ProcessorTime(0, 0)
+        budget = LaneBudget(most, now)
+        for percent in percent_per_lab:
+            for _ in range(60):
+                labs = budget.lanes()
+                now = ProcessorTime(now.busy + min(100, labs * percent), now.total + 100)
+                budget.record(labs, now)
+        return budget.lanes()
+
+    def test_as_many_run_as_leave_the_processors_unsaturated(self):
+        self.assertEqual([self.lanes_after(percent) for percent in (5, 27, 40, 90)], [4, 3, 2, 2])
+
+    def test_it_follows_the_speed_of_the_machine(self):
+        self.assertEqual(self.lanes_after(20, 50), 2)
+        self.assertEqual(self.lanes_after(50, 10), 4)
+
+    def test_one_lane_is_one(self):
+        self.assertEqual(self.lanes_after(5, most=1), 1)
+
+
 class SecondTries(unittest.TestCase):
     def run_lanes(self, *first_runs, later="pass"):
         """The exit code, how often each test ran, and those that are listed as second tries."""
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        for name in ("lanes.py", "safety.py"):
+        for name in ("lanes.py", "lane_budget.py", "safety.py"):
             shutil.copy(LAB / name, folder)
         for number, first in enumerate(first_runs):
             (folder / f"m{number}.py").write_text(MODULE.format(first, later))
