@@ -325,6 +325,8 @@ TEST_CASE("a vote first cast in a broken ring comes back until the next poll", "
     Device one(ring, 1);
     REQUIRE(one.in_ring(ids({1, 2, 3}), 30s));
     CHECK(one.votes(false).taken);
+    // The device hears of a ring when its sync begins, a client when that has ended.
+    REQUIRE(quorum.in_ring(ids({1, 2, 3}), 30s));
     const auto whole = one.ring().ring;
     ring.kill(2);
     ring.kill(3);
